@@ -288,7 +288,7 @@ final class ArchitectureTest {
         .that()
         .doNotBelongToAnyOf(CommandRenderer.class)
         .should()
-        .callMethod(CommandContext.class, "program")
+        .callMethod(CommandContext.class, "programName")
         .check(CLASSES);
   }
 

@@ -39,13 +39,13 @@ public final class AuditHandler implements RequestStreamHandler {
   /** Creates the handler. Lambda calls this once per process. */
   public AuditHandler() {
     NativeCrypto.install();
-    RetentionDays.require(environment);
+    RetentionDays.reportIfUnset(environment);
     s3 = FunctionS3.client(settings, AwsEndpoints.overrideSdkIfBlank(environment));
-    SamLocal.addEnvFileHint(environment);
+    SamLocal.addEnvFileHintIfInvalid(environment);
   }
 
   @Override
-  public void handleRequest(InputStream event, OutputStream result, Context context)
+  public void handleRequest(InputStream event, OutputStream output, Context context)
       throws IOException {
     InvocationContext invocation = InvocationContext.start(settings.cluster(), context);
     InputProblems problems = settingsProblems.copy();
@@ -54,42 +54,42 @@ public final class AuditHandler implements RequestStreamHandler {
     try {
       problems.throwIfAny("settings and event");
       invocation.logStart(action);
-      result.write(run(action, invocation).getBytes(UTF_8));
+      output.write(run(action, invocation).getBytes(UTF_8));
     } catch (IOException failure) {
       invocation.log().error("Audit failed", failure);
       throw new InvocationFailedException(failure);
     } catch (InterruptedException | RuntimeException | Error unexpected) {
-      invocation.log().unexpected("Audit failed unexpectedly", unexpected);
+      invocation.log().errorWithStackTrace("Audit failed unexpectedly", unexpected);
       throw new InvocationFailedException(unexpected);
     }
   }
 
   private String run(AuditAction action, InvocationContext invocation)
       throws IOException, InterruptedException {
-    Bucket bucket = new Bucket(s3, settings, invocation.deadlines().work());
+    Bucket bucket = new Bucket(s3, settings, invocation.deadlines().workDeadline());
     Audit audit =
         new Audit(
             new SnapshotCatalog(bucket),
             environment.text("REPLICA_BUCKET_ARN"),
             invocation.log(),
             InstantSource.system());
-    return run(action, audit, /* storeRecord= */ !SamLocal.isUsed(environment), invocation);
+    return run(action, audit, /* storesRecord= */ !SamLocal.isLocalRun(environment), invocation);
   }
 
   /** Runs the action, writes its metrics, and returns its result. */
   static String run(
-      AuditAction action, Audit audit, boolean storeRecord, InvocationContext invocation)
+      AuditAction action, Audit audit, boolean storesRecord, InvocationContext invocation)
       throws IOException, InterruptedException {
     return switch (action) {
       case AGE -> {
         SnapshotAge age = audit.readAge();
-        invocation.metrics().writeAge(age.seconds());
+        invocation.metrics().writeNewestAge(age.seconds());
         invocation.logEnd(field("newestAgeSeconds", age.seconds()));
         yield age.toJson();
       }
       case AUDIT -> {
-        AuditReport report = storeRecord ? audit.run() : audit.runWithoutRecord();
-        invocation.metrics().writeAudit(report.problems().size(), report.newProblems());
+        AuditReport report = storesRecord ? audit.run() : audit.runWithoutRecord();
+        invocation.metrics().writeAuditProblems(report.problems().size(), report.newProblems());
         invocation.logEnd(field("problems", report.problems().size()));
         yield report.toJson();
       }

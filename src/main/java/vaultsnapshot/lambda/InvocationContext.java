@@ -20,7 +20,7 @@ record InvocationContext(Context context, Log log, Metrics metrics, Instant star
     Log log = Log.to(System.out, clock);
     return new InvocationContext(
         context,
-        log.with(field("cluster", cluster), field("requestId", context.getAwsRequestId())),
+        log.withFields(field("cluster", cluster), field("requestId", context.getAwsRequestId())),
         new Metrics(log, cluster.isEmpty() ? "unknown" : cluster),
         clock.instant());
   }
@@ -41,11 +41,11 @@ record InvocationContext(Context context, Log log, Metrics metrics, Instant star
         field("action", action.name().toLowerCase(Locale.ROOT)),
         field("memoryMb", context.getMemoryLimitInMB()),
         field("remainingMs", context.getRemainingTimeInMillis()),
-        field("cryptoProvider", NativeCrypto.provider()));
+        field("cryptoProvider", NativeCrypto.describeProvider()));
   }
 
   void logEnd(LogField... results) {
     Duration duration = Duration.between(startedAt, Instant.now());
-    log.with(results).info("Finished", field("durationMs", duration.toMillis()));
+    log.withFields(results).info("Finished", field("durationMs", duration.toMillis()));
   }
 }

@@ -8,23 +8,24 @@ import java.time.Instant;
  * without running its finally blocks. So a backup stops up to 30 seconds earlier. It needs this
  * time to abort the upload, revoke the token and report the failure.
  *
- * @param work when to stop the backup or the audit
- * @param cleanUp when the clean-up must end, so that the failure can be reported
+ * @param workDeadline when to stop the backup or the audit
+ * @param cleanUpDeadline when the clean-up must end, so that the failure can be reported
  */
-record InvocationDeadlines(Instant work, Instant cleanUp) {
+record InvocationDeadlines(Instant workDeadline, Instant cleanUpDeadline) {
   private static final Duration MAX_RESERVE = Duration.ofSeconds(30);
 
   /**
-   * Returns the deadlines for an invocation that has {@code remaining} left until Lambda's timeout.
+   * Returns the deadlines for an invocation that has {@code remainingTime} left until Lambda's
+   * timeout.
    *
    * <p>The last quarter of that time, at most 30 s, is reserved. Three quarters of a full reserve
    * are enough to stop the transfer (5 s), abort the upload (5 s) and revoke the token (10 s). The
    * rest is for reporting the failure.
    */
-  static InvocationDeadlines of(Instant now, Duration remaining) {
-    Duration quarter = remaining.dividedBy(4);
+  static InvocationDeadlines of(Instant now, Duration remainingTime) {
+    Duration quarter = remainingTime.dividedBy(4);
     Duration reserve = quarter.compareTo(MAX_RESERVE) < 0 ? quarter : MAX_RESERVE;
-    Instant end = now.plus(remaining);
-    return new InvocationDeadlines(end.minus(reserve), end.minus(reserve.dividedBy(4)));
+    Instant timeoutAt = now.plus(remainingTime);
+    return new InvocationDeadlines(timeoutAt.minus(reserve), timeoutAt.minus(reserve.dividedBy(4)));
   }
 }

@@ -46,7 +46,7 @@ public final class SnapshotHandler implements RequestStreamHandler {
   private final Settings settings = Settings.read(environment);
 
   private final String secretId =
-      environment.required(
+      environment.textOrReportMissing(
           "CREDENTIALS_SECRET",
           "the ARN of the Secrets Manager secret with the function's Vault credentials");
   private final AwsEndpoints endpoints = AwsEndpoints.overrideSdkIfBlank(environment);
@@ -56,31 +56,31 @@ public final class SnapshotHandler implements RequestStreamHandler {
   // the crypto provider and reads the event.
   private final CompletableFuture<S3Client> s3 =
       CompletableFuture.supplyAsync(() -> FunctionS3.client(settings.storage(), endpoints));
-  private final CompletableFuture<SecretStore> secrets =
-      s3.thenApply(
-          _ -> new SecretStore(SecretStore.client(secretId, endpoints.secretsManager()), secretId));
+  private final CompletableFuture<SecretStore> secretStore =
+      s3.thenApply(_ ->
+          new SecretStore(SecretStore.newClient(secretId, endpoints.secretsManager()), secretId));
 
   /** Creates the handler. Lambda calls this once per process. */
   public SnapshotHandler() {
     NativeCrypto.install();
-    SamLocal.addEnvFileHint(environment);
+    SamLocal.addEnvFileHintIfInvalid(environment);
   }
 
   @Override
-  public void handleRequest(InputStream event, OutputStream result, Context context)
+  public void handleRequest(InputStream event, OutputStream output, Context context)
       throws IOException {
     InvocationContext invocation = InvocationContext.start(settings.storage().cluster(), context);
-    String text = new String(event.readAllBytes(), UTF_8);
+    String eventJson = new String(event.readAllBytes(), UTF_8);
     try {
-      result.write(run(text, invocation).getBytes(UTF_8));
+      output.write(run(eventJson, invocation).getBytes(UTF_8));
     } catch (BackupException failure) {
       failure.log(invocation.log());
       throw new InvocationFailedException(failure);
-    } catch (InvalidInputException invalid) {
-      invocation.log().error("Run failed", invalid, field("stage", "settings"));
-      throw new InvocationFailedException(invalid);
+    } catch (InvalidInputException invalidInput) {
+      invocation.log().error("Run failed", invalidInput, field("stage", "settings"));
+      throw new InvocationFailedException(invalidInput);
     } catch (InterruptedException | RuntimeException | Error unexpected) {
-      invocation.log().unexpected("Run failed unexpectedly", unexpected);
+      invocation.log().errorWithStackTrace("Run failed unexpectedly", unexpected);
       throw new InvocationFailedException(unexpected);
     }
   }
@@ -103,9 +103,9 @@ public final class SnapshotHandler implements RequestStreamHandler {
     InstantSource clock = InstantSource.system();
     return new RunDependencies(
         settings,
-        deadline -> secrets.join().read(deadline),
+        deadline -> secretStore.join().read(deadline),
         new SnapshotCatalog(
-            new Bucket(s3.join(), settings.storage(), invocation.deadlines().work())),
+            new Bucket(s3.join(), settings.storage(), invocation.deadlines().workDeadline())),
         buffers,
         invocation.log(),
         ProgressListener.NONE,
@@ -119,16 +119,18 @@ public final class SnapshotHandler implements RequestStreamHandler {
       RunDependencies dependencies, BackupRequest request, InvocationContext invocation)
       throws InvalidInputException, BackupException, InterruptedException {
     InvocationDeadlines deadlines = invocation.deadlines();
-    Receipt receipt = new Backup(dependencies).run(request, deadlines.work(), deadlines.cleanUp());
+    Receipt receipt =
+        new Backup(dependencies)
+            .run(request, deadlines.workDeadline(), deadlines.cleanUpDeadline());
     // Publish the metrics even if an earlier attempt at this event had already stored the snapshot.
     // That attempt may have failed before it published them.
     invocation
         .metrics()
-        .writeStored(
+        .writeBackupStored(
             receipt.clusterChange().isPresent(),
-            SizeDrop.percent(
+            SizeDrop.readLargestPercent(
                 receipt,
-                dependencies.catalog().withDeadline(deadlines.cleanUp()),
+                dependencies.catalog().withDeadline(deadlines.cleanUpDeadline()),
                 invocation.log()));
     invocation.logEnd(
         field("status", receipt.status().label()),
@@ -141,17 +143,18 @@ public final class SnapshotHandler implements RequestStreamHandler {
       RunDependencies dependencies, BackupRequest request, InvocationContext invocation)
       throws InvalidInputException, InterruptedException {
     InvocationDeadlines deadlines = invocation.deadlines();
-    SetupReport checklist =
-        new SetupCheck(dependencies).run(request, deadlines.work(), deadlines.cleanUp());
+    SetupReport report =
+        new SetupCheck(dependencies)
+            .run(request, deadlines.workDeadline(), deadlines.cleanUpDeadline());
     Log log = invocation.log();
-    for (SetupReport.Check check : checklist.checks()) {
+    for (SetupReport.Check check : report.checks()) {
       log.info(
           "Check result",
           field("check", check.name()),
           field("result", check.result().toString()),
           field("finding", check.finding()));
     }
-    invocation.logEnd(field("passed", checklist.passed()));
-    return checklist.toJson();
+    invocation.logEnd(field("passed", report.passed()));
+    return report.toJson();
   }
 }

@@ -12,14 +12,14 @@ final class InvocationDeadlinesTest {
   @Test
   void longRunKeepsThirtySecondsForCleanUp() {
     InvocationDeadlines deadline = InvocationDeadlines.of(NOW, Duration.ofMinutes(15));
-    assertThat(deadline.work()).isEqualTo(NOW.plusSeconds(870));
-    assertThat(deadline.cleanUp()).isEqualTo(NOW.plusMillis(892_500));
+    assertThat(deadline.workDeadline()).isEqualTo(NOW.plusSeconds(870));
+    assertThat(deadline.cleanUpDeadline()).isEqualTo(NOW.plusMillis(892_500));
   }
 
   @Test
   void shortRunKeepsAQuarterForCleanUp() {
     InvocationDeadlines deadline = InvocationDeadlines.of(NOW, Duration.ofMinutes(1));
-    assertThat(deadline.work()).isEqualTo(NOW.plusSeconds(45));
-    assertThat(deadline.cleanUp()).isEqualTo(NOW.plusMillis(56_250));
+    assertThat(deadline.workDeadline()).isEqualTo(NOW.plusSeconds(45));
+    assertThat(deadline.cleanUpDeadline()).isEqualTo(NOW.plusMillis(56_250));
   }
 }

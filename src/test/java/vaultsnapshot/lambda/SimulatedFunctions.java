@@ -76,7 +76,7 @@ public final class SimulatedFunctions implements AutoCloseable {
       throws IOException, InterruptedException {
     InvocationContext invocation = invocation(now);
     Audit audit = new Audit(bucket().catalog(), Optional.empty(), invocation.log(), () -> now);
-    AuditHandler.run(action, audit, /* storeRecord= */ true, invocation);
+    AuditHandler.run(action, audit, /* storesRecord= */ true, invocation);
   }
 
   /** Applies the lifecycle rule for hourly snapshots, as S3 does at midnight. */

@@ -80,7 +80,7 @@ final class TemplateTest {
             "ONLY_ADMINISTRATORS_DELETE");
     assertThat(StorageSettings.read(new Environment(audit, problems)).retentionDays())
         .contains(new RetentionDays(2, 14, 60, 400));
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
   }
 
   @Test
@@ -445,9 +445,9 @@ final class TemplateTest {
         new Metrics(
             Log.to(new PrintStream(out, true, StandardCharsets.UTF_8), () -> Instant.EPOCH),
             "prod");
-    metrics.writeStored(false, Optional.of(0L));
-    metrics.writeAge(0);
-    metrics.writeAudit(0, 0);
+    metrics.writeBackupStored(false, Optional.of(0L));
+    metrics.writeNewestAge(0);
+    metrics.writeAuditProblems(0, 0);
     Set<String> names = new TreeSet<>();
     METRIC
         .matcher(out.toString(StandardCharsets.UTF_8))

@@ -11,14 +11,14 @@ import software.amazon.awssdk.profiles.ProfileProperty;
 final class AccessKeys {
   private AccessKeys() {}
 
-  static Optional<AwsCredentials> of(Profile profile) {
-    return of(
+  static Optional<AwsCredentials> toCredentials(Profile profile) {
+    return toCredentials(
         profile.property(ProfileProperty.AWS_ACCESS_KEY_ID),
         profile.property(ProfileProperty.AWS_SECRET_ACCESS_KEY),
         profile.property(ProfileProperty.AWS_SESSION_TOKEN));
   }
 
-  static Optional<AwsCredentials> of(
+  static Optional<AwsCredentials> toCredentials(
       Optional<String> id, Optional<String> secret, Optional<String> token) {
     if (id.isEmpty() || secret.isEmpty()) {
       return Optional.empty();

@@ -33,7 +33,7 @@ public final class AwsProfileChoice {
   private volatile Optional<String> profileOption = Optional.empty();
   private volatile Optional<String> regionOption = Optional.empty();
 
-  private Consumer<String> warnings = _ -> {};
+  private Consumer<String> onWarning = _ -> {};
 
   public AwsProfileChoice(Map<String, String> variables) {
     this.variables = new AwsVariables(variables);
@@ -52,9 +52,9 @@ public final class AwsProfileChoice {
    * Warns once if AWS's time differs from {@code clock}, and once if requests to AWS bypass a SOCKS
    * proxy. Call this before the first session.
    */
-  public synchronized void enableWarnings(InstantSource clock, Consumer<String> warnings) {
-    clockCheck = Optional.of(new ClockCheck(clock, warnings));
-    this.warnings = warnings;
+  public synchronized void enableWarnings(InstantSource clock, Consumer<String> onWarning) {
+    clockCheck = Optional.of(new ClockCheck(clock, onWarning));
+    this.onWarning = onWarning;
   }
 
   public Optional<String> profileOption() {
@@ -77,11 +77,11 @@ public final class AwsProfileChoice {
   /**
    * Returns the Region from {@code --region}, the environment or the AWS profile, in that order.
    *
-   * @param configured the name of the AWS profile that samconfig.toml specifies, if any
+   * @param samProfile the name of the AWS profile that samconfig.toml specifies, if any
    */
-  public Optional<String> explicitRegion(Optional<String> configured) throws InvalidInputException {
-    String profile = requireProfile(profileOption.or(() -> configured));
-    Optional<String> ofProfile = files().setting(profile, ProfileProperty.REGION);
+  public Optional<String> explicitRegion(Optional<String> samProfile) throws InvalidInputException {
+    String profile = requireProfile(profileOption.or(() -> samProfile));
+    Optional<String> profileRegion = files().setting(profile, ProfileProperty.REGION);
     // A Region becomes part of host names, and so of errors and DNS queries.
     if (regionOption.isEmpty()
         && variables.region().filter(SecretLookalikes::mayBeSecret).isPresent()) {
@@ -89,23 +89,23 @@ public final class AwsProfileChoice {
           "Configuration error",
           "AWS_REGION or AWS_DEFAULT_REGION looks like a secret. Set it to a Region such as eu-central-1.");
     }
-    return regionOption.or(variables::region).or(() -> ofProfile);
+    return regionOption.or(variables::region).or(() -> profileRegion);
   }
 
   /**
    * Returns the Region from {@code --region}, the environment or the AWS profile, or else the
    * Region of this EC2 instance.
    */
-  public Optional<String> region(Optional<String> configured) throws InvalidInputException {
-    Optional<String> named = explicitRegion(configured);
-    if (named.isPresent() || !variables.allowsInstanceMetadata()) {
-      return named;
+  public Optional<String> resolveRegion(Optional<String> samProfile) throws InvalidInputException {
+    Optional<String> explicitRegion = explicitRegion(samProfile);
+    if (explicitRegion.isPresent() || !variables.allowsInstanceMetadata()) {
+      return explicitRegion;
     }
     try {
       // Wrap the provider in a chain, which turns each of its failures into an SdkClientException.
       return Optional.of(
           new AwsRegionProviderChain(new InstanceProfileRegionProvider()).getRegion().id());
-    } catch (SdkClientException none) {
+    } catch (SdkClientException noInstanceRegion) {
       return Optional.empty();
     }
   }
@@ -114,41 +114,41 @@ public final class AwsProfileChoice {
    * Returns the session for a Region, without fetching credentials. All sessions of a profile share
    * their credentials, so STS is called in the Region of the profile's first session.
    *
-   * @param configured the name of the AWS profile that samconfig.toml specifies, if any
+   * @param samProfile the name of the AWS profile that samconfig.toml specifies, if any
    */
-  public synchronized AwsSession session(Optional<String> configured, String region)
+  public synchronized AwsSession session(Optional<String> samProfile, String region)
       throws InvalidInputException {
-    Optional<String> chosen = profileOption.or(() -> configured);
-    SessionKey key = new SessionKey(chosen, region);
+    Optional<String> chosenProfile = profileOption.or(() -> samProfile);
+    SessionKey key = new SessionKey(chosenProfile, region);
     AwsSession session = sessions.get(key);
     if (session == null) {
-      String profile = requireProfile(chosen);
+      String profile = requireProfile(chosenProfile);
       ClientSettings settings =
           new ClientSettings(
               variables,
               files(),
               profile,
               region,
-              CaBundle.find(variables, files(), profile),
+              CaBundle.loadTrustManagers(variables, files(), profile),
               clockCheck);
       session =
           new AwsSession(
               settings,
-              chosen.isPresent()
-                  ? credentialProviders.ofProfile(settings)
-                  : credentialProviders.ofEnvironment(settings));
+              chosenProfile.isPresent()
+                  ? credentialProviders.forProfile(settings)
+                  : credentialProviders.forEnvironment(settings));
       if (sessions.isEmpty()) {
-        warnAboutSocks();
+        warnIfSocksProxy();
       }
       sessions.put(key, session);
     }
     return session;
   }
 
-  private void warnAboutSocks() {
+  private void warnIfSocksProxy() {
     Optional<String> proxy = variables.get("HTTPS_PROXY").or(() -> variables.get("https_proxy"));
-    if (proxy.filter(ProxySettings::namesSocks).isPresent()) {
-      warnings.accept(
+    if (proxy.filter(ProxySettings::isSocksUrl).isPresent()) {
+      onWarning.accept(
           "Warning: Requests to AWS don't use the SOCKS proxy in HTTPS_PROXY. To use it only for Vault, and clear this warning, set VAULT_PROXY_ADDR instead.");
     }
   }
@@ -157,29 +157,30 @@ public final class AwsProfileChoice {
    * Returns the name of the AWS profile to use, and rejects a profile that doesn't exist.
    * Otherwise, a typo would fall back to this machine's IAM role, which may be in another account.
    */
-  private String requireProfile(Optional<String> chosen) throws InvalidInputException {
-    String name = chosen.orElse(variables.profile());
-    Set<String> known = new TreeSet<>(files().all().profiles().keySet());
+  private String requireProfile(Optional<String> chosenProfile) throws InvalidInputException {
+    String name = chosenProfile.orElse(variables.profile());
+    Set<String> profileNames = new TreeSet<>(files().mergedFile().profiles().keySet());
     boolean isOptional =
-        chosen.isEmpty()
+        chosenProfile.isEmpty()
             && (name.equals("default") || credentialProviders.environmentHasCredentials());
-    if (isOptional || known.contains(name)) {
+    if (isOptional || profileNames.contains(name)) {
       return name;
     }
     String problem;
     if (!name.matches("[\\w/.%@:+-]*")) {
       problem =
           "has a name that the AWS SDK for Java can't read. Rename the profile, using only letters, digits, dashes and underscores.";
-    } else if (known.isEmpty()) {
+    } else if (profileNames.isEmpty()) {
       problem = "doesn't exist. You have no profiles. Create one with 'aws configure'.";
     } else {
-      problem = "doesn't exist. Your profiles are: " + InputProblems.joinFirstTen(known, ", ");
+      problem =
+          "doesn't exist. Your profiles are: " + InputProblems.joinFirstTen(profileNames, ", ");
     }
     throw new InvalidInputException(
         "Configuration error",
         Printable.escapeLine(
             "The AWS profile %s from %s %s"
-                .formatted(SecretLookalikes.quote(name), origin(chosen), problem)));
+                .formatted(SecretLookalikes.quote(name), profileOrigin(chosenProfile), problem)));
   }
 
   private synchronized ProfileFiles files() throws InvalidInputException {
@@ -189,8 +190,8 @@ public final class AwsProfileChoice {
     return files.orElseThrow();
   }
 
-  private String origin(Optional<String> chosen) {
-    if (chosen.isPresent()) {
+  private String profileOrigin(Optional<String> chosenProfile) {
+    if (chosenProfile.isPresent()) {
       return profileOption.isPresent() ? "--profile" : "samconfig.toml";
     }
     return variables.get("AWS_DEFAULT_PROFILE").isPresent() ? "AWS_DEFAULT_PROFILE" : "AWS_PROFILE";

@@ -21,7 +21,7 @@ final class AwsVariables {
     return nonBlank(variables.get(name));
   }
 
-  boolean hasEmptyStartingWith(String prefix) {
+  boolean hasBlankWithPrefix(String prefix) {
     return variables.keySet().stream()
         .anyMatch(name -> name.startsWith(prefix) && get(name).isEmpty());
   }
@@ -50,8 +50,8 @@ final class AwsVariables {
   }
 
   /** Returns the access keys, if both the key ID and the secret key are set. */
-  Optional<AwsCredentials> keys() {
-    return AccessKeys.of(
+  Optional<AwsCredentials> accessKeys() {
+    return AccessKeys.toCredentials(
         get(SdkSystemSetting.AWS_ACCESS_KEY_ID),
         get(SdkSystemSetting.AWS_SECRET_ACCESS_KEY),
         get(SdkSystemSetting.AWS_SESSION_TOKEN));
@@ -62,7 +62,7 @@ final class AwsVariables {
   }
 
   /** Converts a file name to a path, expanding a leading {@code ~/}. */
-  Path file(String name) {
+  Path resolvePath(String name) {
     return HomeDirectory.configFile(name, variables);
   }
 

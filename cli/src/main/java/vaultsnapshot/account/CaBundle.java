@@ -28,7 +28,7 @@ public final class CaBundle {
 
   /** Returns what to do if a request to AWS failed because of an unknown CA. */
   public static Optional<String> adviceFor(Throwable failure) {
-    List<Throwable> causes = Failures.chain(failure);
+    List<Throwable> causes = Failures.causeChain(failure);
     if (causes.stream().anyMatch(SdkException.class::isInstance)
         && causes.stream()
             .anyMatch(cause ->
@@ -44,26 +44,26 @@ public final class CaBundle {
    * Returns trust managers for the JVM's CAs plus the CA bundle, or nothing if no bundle is
    * configured.
    */
-  static Optional<TlsTrustManagersProvider> find(
+  static Optional<TlsTrustManagersProvider> loadTrustManagers(
       AwsVariables variables, ProfileFiles files, String profile) throws InvalidInputException {
-    Optional<String> ofShell = variables.get("AWS_CA_BUNDLE");
-    Optional<String> name = ofShell.or(() -> files.setting(profile, "ca_bundle"));
-    if (name.isEmpty()) {
+    Optional<String> variableValue = variables.get("AWS_CA_BUNDLE");
+    Optional<String> fileName = variableValue.or(() -> files.setting(profile, "ca_bundle"));
+    if (fileName.isEmpty()) {
       return Optional.empty();
     }
     String origin =
-        ofShell.isPresent()
+        variableValue.isPresent()
             ? "AWS_CA_BUNDLE"
             : Printable.escapeLine("ca_bundle in the AWS profile '" + profile + "'");
     try {
       InputProblems problems = new InputProblems();
-      String pem = TextDecoder.decode(Files.readAllBytes(variables.file(name.get())));
-      List<X509Certificate> cas = Pem.caBundle(origin, pem, problems).certificates();
+      String pem = TextDecoder.decode(Files.readAllBytes(variables.resolvePath(fileName.get())));
+      List<X509Certificate> cas = Pem.parseCaBundle(origin, pem, problems).certificates();
       problems.throwIfAny("Configuration error");
-      TrustManager[] managers = withJavaCas(cas);
+      TrustManager[] managers = trustManagersWithJvmCas(cas);
       return Optional.of(() -> managers);
-    } catch (InvalidInputException explained) {
-      throw explained;
+    } catch (InvalidInputException invalidInput) {
+      throw invalidInput;
     } catch (IOException | GeneralSecurityException unreadable) {
       throw new InvalidInputException(
           "Configuration error",
@@ -75,7 +75,7 @@ public final class CaBundle {
    * Returns trust managers for both the bundle's CAs and the JVM's. The JVM's trust store can hold
    * a CA that the bundle lacks, such as that of an S3-compatible store.
    */
-  private static TrustManager[] withJavaCas(List<X509Certificate> bundle)
+  private static TrustManager[] trustManagersWithJvmCas(List<X509Certificate> bundle)
       throws GeneralSecurityException, IOException {
     List<X509Certificate> cas = new ArrayList<>(bundle);
     for (TrustManager manager : TlsSockets.trustManagers(null)) {

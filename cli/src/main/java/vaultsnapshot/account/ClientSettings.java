@@ -21,33 +21,35 @@ record ClientSettings(
     ProfileFiles files,
     String profile,
     String region,
-    Optional<TlsTrustManagersProvider> trust,
+    Optional<TlsTrustManagersProvider> trustManagers,
     Optional<ClockCheck> clockCheck) {
-  ClientSettings inRegion(String other) {
-    return new ClientSettings(variables, files, profile, other, trust, clockCheck);
+  ClientSettings inRegion(String otherRegion) {
+    return new ClientSettings(variables, files, profile, otherRegion, trustManagers, clockCheck);
   }
 
-  <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C build(
-      B builder, Apache5HttpClient.Builder http, AwsCredentialsProvider credentials) {
-    new EmptyEndpoints(variables, files, profile).applyTo(builder);
-    trust.ifPresent(http::tlsTrustManagersProvider);
+  <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C buildClient(
+      B builder, Apache5HttpClient.Builder httpClientBuilder, AwsCredentialsProvider credentials) {
+    new EmptyEndpointWorkaround(variables, files, profile).applyTo(builder);
+    trustManagers.ifPresent(httpClientBuilder::tlsTrustManagersProvider);
     // Pass the profile file and name, so that the SDK reads the profile's endpoints and its FIPS
     // and dual-stack settings.
-    ClientOverrideConfiguration given = builder.overrideConfiguration();
-    ClientOverrideConfiguration.Builder override =
-        given.toBuilder().defaultProfileFile(files.all()).defaultProfileName(profile);
+    ClientOverrideConfiguration existingOverrides = builder.overrideConfiguration();
+    ClientOverrideConfiguration.Builder overrides =
+        existingOverrides.toBuilder()
+            .defaultProfileFile(files.mergedFile())
+            .defaultProfileName(profile);
     // Don't apply max_attempts to a client that has its own retry strategy: retrying a Lambda
     // invocation, for example, would take a second backup.
     Optional<Integer> attempts = maxAttempts();
-    if (attempts.isPresent() && given.retryStrategy().isEmpty()) {
-      override.retryStrategy(retries -> retries.maxAttempts(attempts.get()));
+    if (attempts.isPresent() && existingOverrides.retryStrategy().isEmpty()) {
+      overrides.retryStrategy(retries -> retries.maxAttempts(attempts.get()));
     }
-    clockCheck.ifPresent(override::addExecutionInterceptor);
-    builder.overrideConfiguration(override.build());
+    clockCheck.ifPresent(overrides::addExecutionInterceptor);
+    builder.overrideConfiguration(overrides.build());
     return builder
         .region(Region.of(region))
         .credentialsProvider(credentials)
-        .httpClientBuilder(http)
+        .httpClientBuilder(httpClientBuilder)
         .build();
   }
 
@@ -63,7 +65,8 @@ record ClientSettings(
    * Returns a client without AWS credentials, for requests that authenticate with an SSO or OIDC
    * token instead of a signature.
    */
-  <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C unsigned(B builder) {
-    return build(builder, AwsHttpClients.builder(), AnonymousCredentialsProvider.create());
+  <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C buildUnsignedClient(
+      B builder) {
+    return buildClient(builder, AwsHttpClients.builder(), AnonymousCredentialsProvider.create());
   }
 }

@@ -25,12 +25,12 @@ final class ClockCheck implements ExecutionInterceptor {
       new ExecutionAttribute<>("vaultsnapshot.sentAt");
 
   private final InstantSource clock;
-  private final Consumer<String> warnings;
+  private final Consumer<String> onWarning;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-  ClockCheck(InstantSource clock, Consumer<String> warnings) {
+  ClockCheck(InstantSource clock, Consumer<String> onWarning) {
     this.clock = clock;
-    this.warnings = warnings;
+    this.onWarning = onWarning;
   }
 
   @Override
@@ -44,20 +44,20 @@ final class ClockCheck implements ExecutionInterceptor {
     context
         .httpResponse()
         .firstMatchingHeader("Date")
-        .ifPresent(date -> compare(date, attributes.getAttribute(SENT_AT)));
+        .ifPresent(date -> warnIfSkewed(date, attributes.getAttribute(SENT_AT)));
   }
 
-  void compare(String dateHeader, Instant sentAt) {
+  void warnIfSkewed(String dateHeader, Instant sentAt) {
     Instant now = clock.instant();
     // A request can take many minutes, and the server may read its clock at any point in them.
-    Optional<Instant> different =
+    Optional<Instant> skewedDate =
         parse(dateHeader)
             .filter(date ->
                 date.isBefore(sentAt.minus(TOLERANCE)) || date.isAfter(now.plus(TOLERANCE)));
-    if (different.isPresent() && !hasWarned.getAndSet(true)) {
-      warnings.accept(
+    if (skewedDate.isPresent() && !hasWarned.getAndSet(true)) {
+      onWarning.accept(
           "Warning: The clocks differ: this machine's says %s, but a response from AWS is dated %s. Ages, and the times in the names of snapshots that this machine takes, may be wrong. Check this machine's clock, and that of any proxy."
-              .formatted(now.truncatedTo(ChronoUnit.SECONDS), different.get()));
+              .formatted(now.truncatedTo(ChronoUnit.SECONDS), skewedDate.get()));
     }
   }
 

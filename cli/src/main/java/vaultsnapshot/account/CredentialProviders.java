@@ -13,7 +13,7 @@ import vaultsnapshot.account.ProfileChain.Source;
 final class CredentialProviders {
   private final AwsVariables variables;
   private final Map<ProfileChain.Link, LazyCredentialsProvider> byProfile = new HashMap<>();
-  private Optional<AwsCredentialsProvider> shell = Optional.empty();
+  private Optional<AwsCredentialsProvider> environmentProvider = Optional.empty();
 
   CredentialProviders(AwsVariables variables) {
     this.variables = variables;
@@ -23,26 +23,27 @@ final class CredentialProviders {
    * Returns the credentials of the profile in {@code settings}. Unlike the SDK's default chain,
    * this never falls back to environment variables or this machine's IAM role.
    */
-  AwsCredentialsProvider ofProfile(ClientSettings settings) {
+  AwsCredentialsProvider forProfile(ClientSettings settings) {
     ProfileChain chain = ProfileChain.of(settings.files(), settings.profile());
-    return login(chain, settings).explainedBy(failure -> LoginFailure.explain(chain, failure));
+    return cachedProvider(chain, settings)
+        .withFailureExplanation(failure -> LoginFailure.explain(chain, failure));
   }
 
   /** Returns the credentials to use if neither an option nor samconfig.toml names a profile. */
-  AwsCredentialsProvider ofEnvironment(ClientSettings settings) {
-    if (shell.isEmpty()) {
-      shell = Optional.of(findInShell(settings));
+  AwsCredentialsProvider forEnvironment(ClientSettings settings) {
+    if (environmentProvider.isEmpty()) {
+      environmentProvider = Optional.of(chooseFromEnvironment(settings));
     }
-    return shell.orElseThrow();
+    return environmentProvider.orElseThrow();
   }
 
   /** Returns whether the environment variables provide credentials without a profile. */
   boolean environmentHasCredentials() {
-    return variables.keys().isPresent() || hasWebIdentity();
+    return variables.accessKeys().isPresent() || hasWebIdentity();
   }
 
-  private AwsCredentialsProvider findInShell(ClientSettings settings) {
-    Optional<AwsCredentials> keys = variables.keys();
+  private AwsCredentialsProvider chooseFromEnvironment(ClientSettings settings) {
+    Optional<AwsCredentials> keys = variables.accessKeys();
     if (keys.isPresent()) {
       return StaticCredentialsProvider.create(keys.get());
     }
@@ -51,12 +52,12 @@ final class CredentialProviders {
     // As in SAM, a profile's role overrides a web identity in the environment, but the profile's
     // other credential sources don't.
     if (hasWebIdentity() && source != Source.ROLE) {
-      return new LazyCredentialsProvider(providers::shellWebIdentity)
-          .explainedBy(LoginFailure::ofWebIdentity);
+      return new LazyCredentialsProvider(providers::environmentWebIdentity)
+          .withFailureExplanation(LoginFailure::webIdentityError);
     }
     return source == Source.NONE
         ? new LazyCredentialsProvider(providers::machineRole)
-        : ofProfile(settings);
+        : forProfile(settings);
   }
 
   private boolean hasWebIdentity() {
@@ -64,10 +65,12 @@ final class CredentialProviders {
         && variables.get(SdkSystemSetting.AWS_ROLE_ARN).isPresent();
   }
 
-  private LazyCredentialsProvider login(ProfileChain chain, ClientSettings settings) {
-    Optional<AwsCredentialsProvider> source = chain.rest().map(rest -> login(rest, settings));
+  private LazyCredentialsProvider cachedProvider(ProfileChain chain, ClientSettings settings) {
+    Optional<AwsCredentialsProvider> source =
+        chain.sourceChain().map(sourceChain -> cachedProvider(sourceChain, settings));
     SdkProviders providers = new SdkProviders(variables, settings);
     return byProfile.computeIfAbsent(
-        chain.first(), link -> new LazyCredentialsProvider(() -> providers.of(link, source)));
+        chain.first(),
+        link -> new LazyCredentialsProvider(() -> providers.forProfile(link, source)));
   }
 }

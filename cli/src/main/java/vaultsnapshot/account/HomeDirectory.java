@@ -9,7 +9,7 @@ public final class HomeDirectory {
   private HomeDirectory() {}
 
   /** Returns {@code HOME}, or else the home in the user's passwd entry. */
-  public static Optional<Path> of(Map<String, String> variables) {
+  public static Optional<Path> find(Map<String, String> variables) {
     String home = variables.getOrDefault("HOME", "").strip();
     return home.isEmpty() ? fromPasswd() : Optional.of(Path.of(home));
   }
@@ -27,7 +27,7 @@ public final class HomeDirectory {
    */
   public static Path configFile(String name, Map<String, String> variables) {
     return name.startsWith("~/")
-        ? Path.of(of(variables).map(Path::toString).orElse("/dev/null"), name.substring(2))
+        ? Path.of(find(variables).map(Path::toString).orElse("/dev/null"), name.substring(2))
         : Path.of(name);
   }
 }

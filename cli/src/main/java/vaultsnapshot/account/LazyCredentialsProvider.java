@@ -14,7 +14,7 @@ import software.amazon.awssdk.core.exception.SdkClientException;
  */
 final class LazyCredentialsProvider implements AwsCredentialsProvider {
   private final Supplier<AwsCredentialsProvider> factory;
-  private Optional<AwsCredentialsProvider> working = Optional.empty();
+  private Optional<AwsCredentialsProvider> delegate = Optional.empty();
 
   /**
    * The failure of the first attempt to get credentials, which is rethrown instead of trying again.
@@ -29,8 +29,8 @@ final class LazyCredentialsProvider implements AwsCredentialsProvider {
 
   @Override
   public synchronized AwsCredentials resolveCredentials() {
-    if (working.isPresent()) {
-      return working.get().resolveCredentials();
+    if (delegate.isPresent()) {
+      return delegate.get().resolveCredentials();
     }
     if (firstFailure.isPresent()) {
       throw firstFailure.get();
@@ -38,7 +38,7 @@ final class LazyCredentialsProvider implements AwsCredentialsProvider {
     try {
       AwsCredentialsProvider provider = factory.get();
       AwsCredentials credentials = provider.resolveCredentials();
-      working = Optional.of(provider);
+      delegate = Optional.of(provider);
       return credentials;
     } catch (RuntimeException failure) {
       firstFailure = Optional.of(failure);
@@ -50,12 +50,13 @@ final class LazyCredentialsProvider implements AwsCredentialsProvider {
    * Returns a provider that replaces any failure with an explanation. Each SDK provider throws
    * different exceptions, including generic ones such as IllegalStateException.
    */
-  AwsCredentialsProvider explainedBy(Function<RuntimeException, SdkClientException> explanation) {
+  AwsCredentialsProvider withFailureExplanation(
+      Function<RuntimeException, SdkClientException> explainer) {
     return () -> {
       try {
         return resolveCredentials();
       } catch (RuntimeException failure) {
-        throw explanation.apply(failure);
+        throw explainer.apply(failure);
       }
     };
   }

@@ -28,42 +28,44 @@ final class LoginFailure {
    *
    * @param problem the rest of a sentence that begins "The AWS profile 'NAME'"
    */
-  static SdkClientException of(String profile, String problem) {
-    return withMessage("The AWS profile '%s' %s".formatted(profile, problem));
+  static SdkClientException profileError(String profile, String problem) {
+    return configurationError("The AWS profile '%s' %s".formatted(profile, problem));
   }
 
-  private static SdkClientException withMessage(String message) {
-    InvalidInputException explained =
+  private static SdkClientException configurationError(String message) {
+    InvalidInputException invalidInput =
         new InvalidInputException("Configuration error", Printable.escapeLine(message));
-    return SdkClientException.create(explained.problems().getFirst(), explained);
+    return SdkClientException.create(invalidInput.problems().getFirst(), invalidInput);
   }
 
-  static SdkClientException withoutCredentials(String profile) {
-    return of(
+  static SdkClientException noCredentialsError(String profile) {
+    return profileError(
         profile,
-        "has no credentials. Choose another profile, or run: aws configure" + option(profile));
+        "has no credentials. Choose another profile, or run: aws configure"
+            + profileOption(profile));
   }
 
-  static SdkClientException ofWebIdentity(RuntimeException failure) {
-    return withMessage(
+  static SdkClientException webIdentityError(RuntimeException failure) {
+    return configurationError(
         "The web identity in your environment failed to provide AWS credentials: %s. %s"
             .formatted(
-                cause(ProfileChain.Source.WEB_IDENTITY, Failures.chain(failure).getLast()),
-                connectionRemedy(failure)
+                describeCause(
+                    ProfileChain.Source.WEB_IDENTITY, Failures.causeChain(failure).getLast()),
+                connectionAdvice(failure)
                     .orElse("Correct or unset AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN.")));
   }
 
   static SdkClientException explain(ProfileChain chain, RuntimeException failure) {
-    List<Throwable> causes = Failures.chain(failure);
-    if (causes.getLast() instanceof InvalidInputException explained) {
-      return SdkClientException.create(explained.problems().getFirst(), explained);
+    List<Throwable> causes = Failures.causeChain(failure);
+    if (causes.getLast() instanceof InvalidInputException invalidInput) {
+      return SdkClientException.create(invalidInput.problems().getFirst(), invalidInput);
     }
-    return of(
+    return profileError(
         chain.name(),
         "failed to provide credentials: %s. %s"
             .formatted(
-                cause(chain.last().source(), causes.getLast()),
-                connectionRemedy(failure).orElse(remedy(chain, causes))));
+                describeCause(chain.last().source(), causes.getLast()),
+                connectionAdvice(failure).orElse(profileAdvice(chain, causes))));
   }
 
   /**
@@ -75,62 +77,63 @@ final class LoginFailure {
         || (cause instanceof StsException error && error.statusCode() >= 500);
   }
 
-  private static String cause(ProfileChain.Source source, Throwable root) {
+  private static String describeCause(ProfileChain.Source source, Throwable rootCause) {
     // Don't show the JSON parser's message: it quotes its input, which can contain a secret access
     // key.
-    if (root.getClass().getName().contains(".jackson.")) {
+    if (rootCause.getClass().getName().contains(".jackson.")) {
       return "the credential data isn't valid JSON";
     }
     String text =
-        switch (root) {
+        switch (rootCause) {
           case NoSuchFileException _ when source == ProfileChain.Source.IDENTITY_CENTER ->
               "you aren't logged in";
-          case NoSuchFileException missing -> "the file " + missing.getFile() + " doesn't exist";
+          case NoSuchFileException missingFile ->
+              "the file " + missingFile.getFile() + " doesn't exist";
           case UnknownHostException _ ->
-              "a host name can't be resolved (" + root.getMessage() + ")";
+              "a host name can't be resolved (" + rootCause.getMessage() + ")";
           case InterruptedException _ -> "the login was interrupted";
-          case AwsServiceException refused -> new AwsErrorResponse(refused).describe();
-          default -> Failures.message(root);
+          case AwsServiceException serviceError -> new AwsErrorResponse(serviceError).describe();
+          default -> Failures.message(rootCause);
         };
     String line = text.strip().replaceAll("\\s+", " ").replaceFirst("\\.$", "");
     return line.length() > MAX_CAUSE_LENGTH ? line.substring(0, MAX_CAUSE_LENGTH) + ".." : line;
   }
 
-  private static Optional<String> connectionRemedy(RuntimeException failure) {
-    List<Throwable> causes = Failures.chain(failure);
+  private static Optional<String> connectionAdvice(RuntimeException failure) {
+    List<Throwable> causes = Failures.causeChain(failure);
     if (causes.stream().anyMatch(LoginFailure::isStsUnavailable)) {
       return Optional.of(
           "STS is unavailable in this Region. Retry, or choose another Region with --region.");
     }
-    if (causes.stream().anyMatch(LoginFailure::isOfNetwork)) {
+    if (causes.stream().anyMatch(LoginFailure::isNetworkFailure)) {
       return Optional.of(
           CaBundle.adviceFor(failure).orElse("Check the Region, your network and HTTPS_PROXY."));
     }
     return Optional.empty();
   }
 
-  private static String remedy(ProfileChain chain, List<Throwable> causes) {
+  private static String profileAdvice(ProfileChain chain, List<Throwable> causes) {
     // Don't suggest logging in again after an error from STS. Such an error means that the source
     // profile's login worked, and only assuming the role failed.
-    return logInAgain(chain)
+    return loginAdvice(chain)
         .filter(_ -> causes.stream().noneMatch(StsException.class::isInstance))
         .orElse(
             "Check the profile's access keys and role. To test it, run: aws sts get-caller-identity"
-                + option(chain.name()));
+                + profileOption(chain.name()));
   }
 
-  private static boolean isOfNetwork(Throwable cause) {
+  private static boolean isNetworkFailure(Throwable cause) {
     return cause instanceof SocketException
         || cause instanceof UnknownHostException
         || cause instanceof InterruptedIOException
         || cause instanceof SSLException;
   }
 
-  private static Optional<String> logInAgain(ProfileChain chain) {
+  private static Optional<String> loginAdvice(ProfileChain chain) {
     String name = chain.last().profile();
     return switch (chain.last().source()) {
-      case IDENTITY_CENTER -> Optional.of("To log in, run: aws sso login" + option(name));
-      case CONSOLE_LOGIN -> Optional.of("To log in, run: aws login" + option(name));
+      case IDENTITY_CENTER -> Optional.of("To log in, run: aws sso login" + profileOption(name));
+      case CONSOLE_LOGIN -> Optional.of("To log in, run: aws login" + profileOption(name));
       case PROCESS ->
           Optional.of(
               "The profile '%s' gets its credentials from an external tool. Log in to that tool, or correct credential_process in your AWS config file."
@@ -139,7 +142,7 @@ final class LoginFailure {
     };
   }
 
-  private static String option(String profile) {
+  private static String profileOption(String profile) {
     return " --profile " + Printable.shellWord(profile);
   }
 }

@@ -34,20 +34,22 @@ record ProfileChain(String name, List<Link> links) {
 
   static ProfileChain of(ProfileFiles files, String name) {
     List<Link> links = new ArrayList<>();
-    Optional<Profile> next = files.all().profile(name);
-    while (next.isPresent()) {
-      Profile profile = next.get();
+    Optional<Profile> nextProfile = files.mergedFile().profile(name);
+    while (nextProfile.isPresent()) {
+      Profile profile = nextProfile.get();
       // In a source profile, access keys take precedence over a role. This lets a profile with both
       // name itself as its source_profile.
-      boolean usesRole = isRole(profile) && (links.isEmpty() || !hasKeys(profile));
+      boolean usesRole = isRole(profile) && (links.isEmpty() || !hasAccessKeys(profile));
       Link link = new Link(profile.name(), usesRole ? Source.ROLE : sourceOf(files, profile));
       if (links.contains(link)) {
         break;
       }
       links.add(link);
-      next =
+      nextProfile =
           usesRole
-              ? profile.property(ProfileProperty.SOURCE_PROFILE).flatMap(files.all()::profile)
+              ? profile
+                  .property(ProfileProperty.SOURCE_PROFILE)
+                  .flatMap(files.mergedFile()::profile)
               : Optional.empty();
     }
     return new ProfileChain(name, List.copyOf(links));
@@ -68,47 +70,53 @@ record ProfileChain(String name, List<Link> links) {
   /**
    * Returns the chain without its first profile, or nothing if no {@code source_profile} follows.
    */
-  Optional<ProfileChain> rest() {
+  Optional<ProfileChain> sourceChain() {
     return links.size() < 2
         ? Optional.empty()
         : Optional.of(new ProfileChain(links.get(1).profile(), links.subList(1, links.size())));
   }
 
   private static Source sourceOf(ProfileFiles files, Profile profile) {
-    if (hasAny(profile, ProfileProperty.ROLE_ARN)
-        && hasAny(profile, ProfileProperty.WEB_IDENTITY_TOKEN_FILE)) {
+    if (hasAnySetting(profile, ProfileProperty.ROLE_ARN)
+        && hasAnySetting(profile, ProfileProperty.WEB_IDENTITY_TOKEN_FILE)) {
       return Source.WEB_IDENTITY;
-    } else if (hasAny(profile, ProfileProperty.SSO_ACCOUNT_ID, ProfileProperty.SSO_ROLE_NAME)) {
+    } else if (hasAnySetting(
+        profile, ProfileProperty.SSO_ACCOUNT_ID, ProfileProperty.SSO_ROLE_NAME)) {
       return Source.IDENTITY_CENTER;
-    } else if (files.credentials().profile(profile.name()).flatMap(AccessKeys::of).isPresent()) {
+    } else if (files
+        .credentialsFile()
+        .profile(profile.name())
+        .flatMap(AccessKeys::toCredentials)
+        .isPresent()) {
       return Source.CREDENTIALS_FILE;
-    } else if (hasAny(profile, ProfileProperty.LOGIN_SESSION)) {
+    } else if (hasAnySetting(profile, ProfileProperty.LOGIN_SESSION)) {
       return Source.CONSOLE_LOGIN;
-    } else if (hasAny(profile, ProfileProperty.CREDENTIAL_PROCESS)) {
+    } else if (hasAnySetting(profile, ProfileProperty.CREDENTIAL_PROCESS)) {
       return Source.PROCESS;
-    } else if (hasKeys(profile) || hasAny(profile, ProfileProperty.AWS_SESSION_TOKEN)) {
+    } else if (hasAccessKeys(profile)
+        || hasAnySetting(profile, ProfileProperty.AWS_SESSION_TOKEN)) {
       return Source.CONFIG_FILE;
     }
     // An incomplete SSO or role configuration must fail instead of falling back to this machine's
     // IAM role.
-    if (hasAny(profile, "sso_session", ProfileProperty.SSO_START_URL)) {
+    if (hasAnySetting(profile, "sso_session", ProfileProperty.SSO_START_URL)) {
       return Source.IDENTITY_CENTER;
     }
-    return hasAny(profile, ProfileProperty.ROLE_ARN) ? Source.ROLE : Source.NONE;
+    return hasAnySetting(profile, ProfileProperty.ROLE_ARN) ? Source.ROLE : Source.NONE;
   }
 
   private static boolean isRole(Profile profile) {
-    return hasAny(profile, ProfileProperty.ROLE_ARN)
-        && hasAny(profile, ProfileProperty.SOURCE_PROFILE, ProfileProperty.CREDENTIAL_SOURCE)
-        && !hasAny(profile, ProfileProperty.WEB_IDENTITY_TOKEN_FILE);
+    return hasAnySetting(profile, ProfileProperty.ROLE_ARN)
+        && hasAnySetting(profile, ProfileProperty.SOURCE_PROFILE, ProfileProperty.CREDENTIAL_SOURCE)
+        && !hasAnySetting(profile, ProfileProperty.WEB_IDENTITY_TOKEN_FILE);
   }
 
-  private static boolean hasKeys(Profile profile) {
-    return hasAny(
+  private static boolean hasAccessKeys(Profile profile) {
+    return hasAnySetting(
         profile, ProfileProperty.AWS_ACCESS_KEY_ID, ProfileProperty.AWS_SECRET_ACCESS_KEY);
   }
 
-  private static boolean hasAny(Profile profile, String... settings) {
+  private static boolean hasAnySetting(Profile profile, String... settings) {
     return Stream.of(settings).anyMatch(profile.properties()::containsKey);
   }
 }

@@ -15,32 +15,33 @@ import vaultsnapshot.core.text.TextDecoder;
 /**
  * The user's AWS config and credentials files.
  *
- * @param all the profiles of both files, merged
- * @param credentials the profiles of the credentials file alone, whose access keys take precedence
- *     over the config file's
+ * @param mergedFile the profiles of both files, merged
+ * @param credentialsFile the profiles of the credentials file alone, whose access keys take
+ *     precedence over the config file's
  */
-record ProfileFiles(ProfileFile all, ProfileFile credentials) {
-  private static final Pattern SETTING = Pattern.compile("([\\w.-]+)\\s*[=:](.*)");
+record ProfileFiles(ProfileFile mergedFile, ProfileFile credentialsFile) {
+  private static final Pattern SETTING_PATTERN = Pattern.compile("([\\w.-]+)\\s*[=:](.*)");
 
   static ProfileFiles read(AwsVariables variables) throws InvalidInputException {
     String configName = variables.get("AWS_CONFIG_FILE").orElse("~/.aws/config");
     String credentialsName =
         variables.get("AWS_SHARED_CREDENTIALS_FILE").orElse("~/.aws/credentials");
-    ProfileFile config = read(variables.file(configName), ProfileFile.Type.CONFIGURATION);
-    ProfileFile credentials = read(variables.file(credentialsName), ProfileFile.Type.CREDENTIALS);
+    ProfileFile config = read(variables.resolvePath(configName), ProfileFile.Type.CONFIGURATION);
+    ProfileFile credentials =
+        read(variables.resolvePath(credentialsName), ProfileFile.Type.CREDENTIALS);
     return new ProfileFiles(
         ProfileFile.aggregator().addFile(credentials).addFile(config).build(), credentials);
   }
 
   private static ProfileFile read(Path file, ProfileFile.Type type) throws InvalidInputException {
     try {
-      boolean exists = Files.isRegularFile(file) && Files.isReadable(file);
-      String text = exists ? TextDecoder.decode(Files.readAllBytes(file)) : "";
+      boolean isReadable = Files.isRegularFile(file) && Files.isReadable(file);
+      String text = isReadable ? TextDecoder.decode(Files.readAllBytes(file)) : "";
       return ProfileFile.builder().type(type).content(normalize(text)).build();
-    } catch (IOException | IllegalArgumentException | IllegalStateException malformed) {
+    } catch (IOException | IllegalArgumentException | IllegalStateException failure) {
       throw new InvalidInputException(
           "Configuration error",
-          Printable.escapeLine(file + " can't be read: " + malformed.getMessage()));
+          Printable.escapeLine(file + " can't be read: " + failure.getMessage()));
     }
   }
 
@@ -56,7 +57,7 @@ record ProfileFiles(ProfileFile all, ProfileFile credentials) {
     for (String line : text.lines().toList()) {
       String content = line.stripLeading();
       int indent = line.length() - content.length();
-      Matcher setting = SETTING.matcher(content);
+      Matcher setting = SETTING_PATTERN.matcher(content);
       if (content.isEmpty() || content.startsWith("#") || content.startsWith(";")) {
         result.append(content);
       } else if (indent > settingIndent) {
@@ -77,8 +78,9 @@ record ProfileFiles(ProfileFile all, ProfileFile credentials) {
   }
 
   Optional<String> setting(String profile, String name) {
-    return all.profile(profile)
-        .flatMap(found -> found.property(name))
+    return mergedFile
+        .profile(profile)
+        .flatMap(awsProfile -> awsProfile.property(name))
         .filter(value -> !value.isBlank());
   }
 

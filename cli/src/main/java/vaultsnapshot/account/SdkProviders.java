@@ -39,32 +39,34 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
   /**
    * Creates the credential provider for one profile in a chain of source profiles.
    *
-   * @param sourceProfile the credentials of the profile's source profile, if it has one
+   * @param sourceProvider the credentials of the profile's source profile, if it has one
    */
-  AwsCredentialsProvider of(
-      ProfileChain.Link link, Optional<AwsCredentialsProvider> sourceProfile) {
-    Profile profile = settings.files().all().profile(link.profile()).orElseThrow();
+  AwsCredentialsProvider forProfile(
+      ProfileChain.Link link, Optional<AwsCredentialsProvider> sourceProvider) {
+    Profile profile = settings.files().mergedFile().profile(link.profile()).orElseThrow();
     return switch (link.source()) {
-      case ROLE -> role(profile, sourceOfRole(profile, sourceProfile));
+      case ROLE -> assumeRoleProvider(profile, sourceProviderFor(profile, sourceProvider));
       case WEB_IDENTITY ->
           webIdentity(
-              required(profile, ProfileProperty.ROLE_ARN),
-              required(profile, ProfileProperty.WEB_IDENTITY_TOKEN_FILE),
+              requireSetting(profile, ProfileProperty.ROLE_ARN),
+              requireSetting(profile, ProfileProperty.WEB_IDENTITY_TOKEN_FILE),
               profile.property(ProfileProperty.ROLE_SESSION_NAME));
       case IDENTITY_CENTER -> identityCenter(profile);
       case CREDENTIALS_FILE ->
-          keys(settings.files().credentials().profile(profile.name()).orElseThrow());
+          accessKeyProvider(
+              settings.files().credentialsFile().profile(profile.name()).orElseThrow());
       case CONSOLE_LOGIN -> consoleLogin(profile);
       case PROCESS ->
           ProcessCredentialsProvider.builder()
-              .command(List.of("sh", "-c", required(profile, ProfileProperty.CREDENTIAL_PROCESS)))
+              .command(
+                  List.of("sh", "-c", requireSetting(profile, ProfileProperty.CREDENTIAL_PROCESS)))
               .build();
-      case CONFIG_FILE -> keys(profile);
-      case NONE -> throw LoginFailure.withoutCredentials(profile.name());
+      case CONFIG_FILE -> accessKeyProvider(profile);
+      case NONE -> throw LoginFailure.noCredentialsError(profile.name());
     };
   }
 
-  AwsCredentialsProvider shellWebIdentity() {
+  AwsCredentialsProvider environmentWebIdentity() {
     return webIdentity(
         variables.get(SdkSystemSetting.AWS_ROLE_ARN).orElseThrow(),
         variables.get(SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE).orElseThrow(),
@@ -84,15 +86,16 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
 
   private AwsCredentialsProvider instanceRole() {
     return InstanceProfileCredentialsProvider.builder()
-        .profileFile(settings.files().all())
+        .profileFile(settings.files().mergedFile())
         .profileName(settings.profile())
         .build();
   }
 
-  private AwsCredentialsProvider role(Profile profile, AwsCredentialsProvider source) {
+  private AwsCredentialsProvider assumeRoleProvider(
+      Profile profile, AwsCredentialsProvider source) {
     AssumeRoleRequest.Builder request =
         AssumeRoleRequest.builder()
-            .roleArn(required(profile, ProfileProperty.ROLE_ARN))
+            .roleArn(requireSetting(profile, ProfileProperty.ROLE_ARN))
             .roleSessionName(
                 profile.property(ProfileProperty.ROLE_SESSION_NAME).orElse(SESSION_NAME));
     profile.property(ProfileProperty.EXTERNAL_ID).ifPresent(request::externalId);
@@ -100,10 +103,10 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
         .property(ProfileProperty.DURATION_SECONDS)
         .filter(seconds -> seconds.matches("\\d{1,6}"))
         .ifPresent(seconds -> request.durationSeconds(Integer.valueOf(seconds)));
-    StsClient sts = settings.build(StsClient.builder(), AwsHttpClients.builder(), source);
+    StsClient sts = settings.buildClient(StsClient.builder(), AwsHttpClients.builder(), source);
     Optional<String> serial = profile.property("mfa_serial");
     if (serial.isPresent()) {
-      return new MfaProfile(profile.name(), serial.get(), source, sts, request.build());
+      return new MfaCredentialsProvider(profile.name(), serial.get(), source, sts, request.build());
     }
     return StsAssumeRoleCredentialsProvider.builder()
         .stsClient(sts)
@@ -111,33 +114,33 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
         .build();
   }
 
-  private AwsCredentialsProvider sourceOfRole(
-      Profile role, Optional<AwsCredentialsProvider> sourceProfile) {
-    Optional<String> named = role.property(ProfileProperty.CREDENTIAL_SOURCE);
-    if (named.isPresent() == role.property(ProfileProperty.SOURCE_PROFILE).isPresent()) {
-      throw LoginFailure.of(
+  private AwsCredentialsProvider sourceProviderFor(
+      Profile role, Optional<AwsCredentialsProvider> sourceProvider) {
+    Optional<String> credentialSource = role.property(ProfileProperty.CREDENTIAL_SOURCE);
+    if (credentialSource.isPresent() == role.property(ProfileProperty.SOURCE_PROFILE).isPresent()) {
+      throw LoginFailure.profileError(
           role.name(),
           "has a role_arn, so it needs exactly one of source_profile and credential_source.");
     }
-    if (named.isEmpty()) {
-      return sourceProfile.orElseThrow(() ->
-          LoginFailure.of(
+    if (credentialSource.isEmpty()) {
+      return sourceProvider.orElseThrow(() ->
+          LoginFailure.profileError(
               role.name(),
               "has a source_profile that doesn't exist, or is circular. Correct it in your AWS config file."));
     }
-    return switch (named.get().toLowerCase(Locale.ROOT)) {
+    return switch (credentialSource.get().toLowerCase(Locale.ROOT)) {
       case "ec2instancemetadata" -> instanceRole();
       case "ecscontainer" -> ContainerCredentialsProvider.builder().build();
       case "environment" ->
           StaticCredentialsProvider.create(
               variables
-                  .keys()
+                  .accessKeys()
                   .orElseThrow(() ->
-                      LoginFailure.of(
+                      LoginFailure.profileError(
                           role.name(),
                           "needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, which aren't set.")));
       default ->
-          throw LoginFailure.of(
+          throw LoginFailure.profileError(
               role.name(),
               "has an unknown credential_source. Use Environment, Ec2InstanceMetadata or EcsContainer.");
     };
@@ -146,41 +149,42 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
   private AwsCredentialsProvider webIdentity(
       String role, String tokenFile, Optional<String> sessionName) {
     return StsWebIdentityTokenFileCredentialsProvider.builder()
-        .stsClient(settings.unsigned(StsClient.builder()))
+        .stsClient(settings.buildUnsignedClient(StsClient.builder()))
         .roleArn(role)
         .roleSessionName(sessionName.orElse(SESSION_NAME))
-        .webIdentityTokenFile(variables.file(tokenFile))
+        .webIdentityTokenFile(variables.resolvePath(tokenFile))
         .build();
   }
 
   private AwsCredentialsProvider identityCenter(Profile profile) {
     GetRoleCredentialsRequest request =
         GetRoleCredentialsRequest.builder()
-            .accountId(required(profile, ProfileProperty.SSO_ACCOUNT_ID))
-            .roleName(required(profile, ProfileProperty.SSO_ROLE_NAME))
+            .accountId(requireSetting(profile, ProfileProperty.SSO_ACCOUNT_ID))
+            .roleName(requireSetting(profile, ProfileProperty.SSO_ROLE_NAME))
             .build();
-    Optional<String> session = profile.property("sso_session");
-    Optional<Profile> portal =
-        session.isPresent()
-            ? settings.files().all().getSection("sso-session", session.get())
+    Optional<String> ssoSessionName = profile.property("sso_session");
+    Optional<Profile> ssoSection =
+        ssoSessionName.isPresent()
+            ? settings.files().mergedFile().getSection("sso-session", ssoSessionName.get())
             : Optional.of(profile);
-    if (portal.isEmpty()) {
-      throw LoginFailure.of(
+    if (ssoSection.isEmpty()) {
+      throw LoginFailure.profileError(
           profile.name(), "has an sso_session that doesn't exist. Run: aws configure sso");
     }
-    ClientSettings clients = settings.inRegion(required(portal.get(), ProfileProperty.SSO_REGION));
-    SdkTokenProvider tokens =
-        session.isPresent()
+    ClientSettings regionalSettings =
+        settings.inRegion(requireSetting(ssoSection.get(), ProfileProperty.SSO_REGION));
+    SdkTokenProvider tokenProvider =
+        ssoSessionName.isPresent()
             ? SsoOidcTokenProvider.builder()
-                .sessionName(session.get())
-                .ssoOidcClient(clients.unsigned(SsoOidcClient.builder()))
+                .sessionName(ssoSessionName.get())
+                .ssoOidcClient(regionalSettings.buildUnsignedClient(SsoOidcClient.builder()))
                 .build()
-            : legacyToken(required(profile, ProfileProperty.SSO_START_URL));
+            : legacyTokenProvider(requireSetting(profile, ProfileProperty.SSO_START_URL));
     SsoCredentialsProvider.Builder provider = SsoCredentialsProvider.builder();
     return provider
-        .ssoClient(clients.unsigned(SsoClient.builder()))
+        .ssoClient(regionalSettings.buildUnsignedClient(SsoClient.builder()))
         .refreshRequest(
-            () -> request.toBuilder().accessToken(tokens.resolveToken().token()).build())
+            () -> request.toBuilder().accessToken(tokenProvider.resolveToken().token()).build())
         .build();
   }
 
@@ -188,34 +192,35 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
    * Returns the cached SSO token of a legacy profile, which has no {@code sso_session}. It uses the
    * SDK's internal classes, because there is no public API for this.
    */
-  private SdkTokenProvider legacyToken(String startUrl) {
-    String cache = variables.file("~/.aws/sso/cache").toString();
-    return new SsoAccessTokenProvider(SsoTokenFileUtils.generateCachedTokenPath(startUrl, cache));
+  private SdkTokenProvider legacyTokenProvider(String startUrl) {
+    String cacheDirectory = variables.resolvePath("~/.aws/sso/cache").toString();
+    return new SsoAccessTokenProvider(
+        SsoTokenFileUtils.generateCachedTokenPath(startUrl, cacheDirectory));
   }
 
   private AwsCredentialsProvider consoleLogin(Profile profile) {
     // Use the profile's Region, because credentials from 'aws login' can only be renewed in the
     // Region that issued them. Older login caches don't record that Region, but 'aws login' uses
     // the profile's.
-    ClientSettings clients =
+    ClientSettings regionalSettings =
         profile.property(ProfileProperty.REGION).map(settings::inRegion).orElse(settings);
     return LoginCredentialsProvider.builder()
-        .loginSession(required(profile, ProfileProperty.LOGIN_SESSION))
-        .signinClient(clients.unsigned(SigninClient.builder()))
+        .loginSession(requireSetting(profile, ProfileProperty.LOGIN_SESSION))
+        .signinClient(regionalSettings.buildUnsignedClient(SigninClient.builder()))
         .build();
   }
 
-  private static AwsCredentialsProvider keys(Profile profile) {
+  private static AwsCredentialsProvider accessKeyProvider(Profile profile) {
     return StaticCredentialsProvider.create(
-        AccessKeys.of(profile)
+        AccessKeys.toCredentials(profile)
             .orElseThrow(() ->
-                LoginFailure.of(
+                LoginFailure.profileError(
                     profile.name(), "needs both aws_access_key_id and aws_secret_access_key.")));
   }
 
-  private static String required(Profile profile, String setting) {
+  private static String requireSetting(Profile profile, String setting) {
     return profile
         .property(setting)
-        .orElseThrow(() -> LoginFailure.of(profile.name(), "has no " + setting + "."));
+        .orElseThrow(() -> LoginFailure.profileError(profile.name(), "has no " + setting + "."));
   }
 }

@@ -18,15 +18,15 @@ import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.vault.VaultVariables;
 
 /** Checks what all commands have in common, and applies their shared options to the context. */
-record CommandPreparation(CommandContext context, ParseResult arguments) {
+record CommandPreparation(CommandContext context, ParseResult parseResult) {
 
   /**
    * Prepares the parsed command to run.
    *
    * @throws ParameterException if the line or the variables are invalid
    */
-  void checkAndApply(AwsOptions aws) throws IOException {
-    refuseVersionNumber();
+  void checkAndApply(AwsOptions awsOptions) throws IOException {
+    refuseValueAfterVersion();
     refuseMisreadOptions();
     if (!command().isUsageHelpRequested()) {
       checkVaultVariables();
@@ -37,8 +37,8 @@ record CommandPreparation(CommandContext context, ParseResult arguments) {
       RedirectedOutput.startRecording();
     }
     context.aws().enableWarnings(context.clock(), context::warn);
-    aws.applyTo(context.aws());
-    context.historyOption().parse(context, arguments.originalArgs());
+    awsOptions.applyTo(context.aws());
+    context.historyOption().parse(context, parseResult.originalArgs());
     if (storesBackupInNamedCluster()) {
       // The stack supplies the bucket, and is looked up with the AWS options from above.
       context.clusterChoice().resolveStack(context);
@@ -53,7 +53,7 @@ record CommandPreparation(CommandContext context, ParseResult arguments) {
    * Refuses a value after a subcommand's {@code --version}. In Vault's CLI, that selects a secret's
    * version, so printing the program's version would look like a success.
    */
-  private void refuseVersionNumber() {
+  private void refuseValueAfterVersion() {
     CommandLine command = command();
     boolean printsVersion = command.isVersionHelpRequested() && !command.isUsageHelpRequested();
     if (command.getParent() != null && printsVersion && hasValueAfterVersion()) {
@@ -65,7 +65,7 @@ record CommandPreparation(CommandContext context, ParseResult arguments) {
   }
 
   private boolean hasValueAfterVersion() {
-    List<String> words = arguments.expandedArgs();
+    List<String> words = parseResult.expandedArgs();
     return IntStream.range(1, words.size())
         .anyMatch(i -> words.get(i - 1).matches("-V|--version") && !words.get(i).startsWith("-"));
   }
@@ -73,23 +73,24 @@ record CommandPreparation(CommandContext context, ParseResult arguments) {
   private void refuseMisreadOptions() {
     MisreadOptions options = new MisreadOptions(TypedLine.of(command().getCommandSpec()), context);
     boolean onlyPrintsHelp =
-        arguments.asCommandLineList().stream()
+        parseResult.asCommandLineList().stream()
             .anyMatch(level -> level.isUsageHelpRequested() || level.isVersionHelpRequested());
-    refuseIfPresent(onlyPrintsHelp ? options.findAccidentalHelp() : options.find());
+    refuseIfPresent(
+        onlyPrintsHelp ? options.findAccidentalHelpMessage() : options.findErrorMessage());
   }
 
   /** Refuses to guess between VAULT_ and BAO_ variables before a write, and otherwise warns. */
   private void checkVaultVariables() {
     if (mayChangeCluster(command())) {
-      refuseIfPresent(VaultVariables.findConflict(context.environment()));
+      refuseIfPresent(VaultVariables.addressConflictMessage(context.environment()));
     }
-    if (mayChangeCluster(command()) || has(Trait.READS_VAULT_VARIABLES)) {
-      VaultVariables.describeDifferences(context.environment()).ifPresent(context::warn);
+    if (mayChangeCluster(command()) || hasTrait(Trait.READS_VAULT_VARIABLES)) {
+      VaultVariables.baoDifferencesWarning(context.environment()).ifPresent(context::warn);
     }
   }
 
   private void requireValidClusterName() {
-    Optional<String> cluster = context.clusterChoice().option();
+    Optional<String> cluster = context.clusterChoice().clusterOption();
     if (cluster.isPresent() && !StorageSettings.isValidClusterName(cluster.get())) {
       throw new ParameterException(
           command(),
@@ -98,8 +99,8 @@ record CommandPreparation(CommandContext context, ParseResult arguments) {
   }
 
   private boolean storesBackupInNamedCluster() {
-    return has(Trait.STORES_BACKUP)
-        && context.clusterChoice().option().isPresent()
+    return hasTrait(Trait.STORES_BACKUP)
+        && context.clusterChoice().clusterOption().isPresent()
         && !command().isUsageHelpRequested();
   }
 
@@ -109,12 +110,12 @@ record CommandPreparation(CommandContext context, ParseResult arguments) {
     }
   }
 
-  private boolean has(Trait trait) {
+  private boolean hasTrait(Trait trait) {
     return trait.isDeclaredBy(command().getCommandSpec());
   }
 
   /** Returns the innermost subcommand, such as {@code get} of {@code kv get}. */
   private CommandLine command() {
-    return arguments.asCommandLineList().getLast();
+    return parseResult.asCommandLineList().getLast();
   }
 }

@@ -41,15 +41,18 @@ record FailureReporter(CommandContext context, Consumer<String> onFailure) {
       return Optional.empty();
     }
     TypedLine line = TypedLine.of(failure.getCommandLine().getCommandSpec());
-    return new MisreadOptions(line, context).find().or(() -> SplitTimes.find(line, context));
+    return new MisreadOptions(line, context)
+        .findErrorMessage()
+        .or(() -> SplitTimes.findRefusalMessage(line, context));
   }
 
   int reportFailure(Exception failure) {
     switch (failure) {
       case InterruptedException _, ClosedByInterruptException _ -> reportInterruption(failure);
-      case BackupException backup when backup.isExpected() -> report(withAdvice(failure));
+      case BackupException backupFailure when backupFailure.isExpected() ->
+          report(messageWithAdvice(failure));
       case BackupException _ -> reportBug(failure);
-      case IOException _ -> report(withAdvice(failure));
+      case IOException _ -> report(messageWithAdvice(failure));
       default -> reportBug(failure);
     }
     return switch (failure) {
@@ -63,12 +66,12 @@ record FailureReporter(CommandContext context, Consumer<String> onFailure) {
   private void reportInterruption(Exception interruption) {
     String message = Objects.requireNonNullElse(interruption.getMessage(), "");
     boolean isFromJdk = message.isEmpty() || message.equals("sleep interrupted");
-    String shown = isFromJdk ? "Interrupted." : message;
-    context.inform(shown);
-    onFailure.accept(shown);
+    String shownMessage = isFromJdk ? "Interrupted." : message;
+    context.inform(shownMessage);
+    onFailure.accept(shownMessage);
   }
 
-  private String withAdvice(Exception failure) {
+  private String messageWithAdvice(Exception failure) {
     List<String> lines = new ArrayList<>(List.of(Failures.message(failure)));
     CaBundle.adviceFor(failure).ifPresent(lines::add);
     context.clusterChoice().keyAdviceFor(failure, context.variables()).ifPresent(lines::add);

@@ -18,19 +18,19 @@ import vaultsnapshot.core.text.RecordJson;
 /** Buffers the output of {@code --json}, so that a failure can add an {@code error} field to it. */
 final class JsonOutput {
   private final ByteArrayOutputStream document = new ByteArrayOutputStream();
-  private Optional<String> failure = Optional.empty();
+  private Optional<String> failureMessage = Optional.empty();
 
   /**
    * Returns whether the arguments request JSON output. It scans the raw arguments, because a usage
    * error leaves no parsed options.
    */
-  static boolean isRequested(List<String> arguments, Supplier<CommandLine> root) {
+  static boolean isRequested(List<String> arguments, Supplier<CommandLine> rootParser) {
     if (arguments.stream()
         .takeWhile(word -> !word.equals("--"))
         .noneMatch(word -> word.matches("--json(=true)?"))) {
       return false;
     }
-    CommandLine command = root.get();
+    CommandLine command = rootParser.get();
     for (String word : arguments) {
       command = command.getSubcommands().getOrDefault(word, command);
     }
@@ -44,8 +44,8 @@ final class JsonOutput {
     return new SafeOutput(document);
   }
 
-  void fail(String message) {
-    failure = Optional.of(message);
+  void recordFailure(String message) {
+    failureMessage = Optional.of(message);
   }
 
   /**
@@ -58,7 +58,7 @@ final class JsonOutput {
     }
     JsonObject json = Json.parseObject(document.toString(UTF_8)).orElseGet(JsonObject::new);
     String message =
-        failure.orElse(
+        failureMessage.orElse(
             json.isEmpty()
                 ? "The command failed. Standard error says why."
                 : "The command found or left problems, which the other fields describe.");

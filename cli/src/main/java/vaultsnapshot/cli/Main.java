@@ -29,25 +29,33 @@ public final class Main {
     CheckedStandardOutput output = new CheckedStandardOutput();
     PrintStream out = new SafeOutput(new RedirectedOutput(output, 1));
     PrintStream err = new SafeOutput(new RedirectedOutput(System.err, 2));
-    boolean terminal =
+    boolean isTerminal =
         Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
     if (needsCrypto(List.of(arguments))) {
       NativeCrypto.install();
     }
     hideProfilesFromSdk();
-    ClusterChoice cluster = new ClusterChoice(Optional.of(Path.of("samconfig.toml")));
+    ClusterChoice clusterChoice = new ClusterChoice(Optional.of(Path.of("samconfig.toml")));
     CommandContext context =
         new CommandContext(
-                System.getenv(), System.in, out, err, terminal, InstantSource.system(), cluster)
+                System.getenv(),
+                System.in,
+                out,
+                err,
+                isTerminal,
+                InstantSource.system(),
+                clusterChoice)
             .with(
-                terminal ? Layout.Streams.ofTerminal(System.getenv()) : Layout.Streams.ofScript());
+                isTerminal
+                    ? Layout.Streams.ofTerminal(System.getenv())
+                    : Layout.Streams.ofScript());
     int exitCode = InterruptHandler.run(() -> new Commands(context).run(arguments));
     // Fail if standard output couldn't be written. On a full disk, a truncated secret would
     // otherwise look like a success.
-    if (exitCode == ExitCode.SUCCESS && output.failure().isPresent()) {
+    if (exitCode == ExitCode.SUCCESS && output.failureReason().isPresent()) {
       context.printError(
           "The command succeeded, but its standard output couldn't be written in full: %s."
-              .formatted(output.failure().get()));
+              .formatted(output.failureReason().get()));
       exitCode = ExitCode.FAILED;
     }
     System.exit(exitCode);

@@ -15,15 +15,16 @@ import vaultsnapshot.stack.DeployedFunction.Response;
  * Takes a backup by invoking a stack's backup function.
  *
  * @param listCommand the command with which the user can list the snapshots
- * @param notes receives a message for the user if Lambda must first reactivate an idle function
+ * @param onProgress receives a message for the user if Lambda must first reactivate an idle
+ *     function
  */
-public record BackupInvoker(BackupStack stack, String listCommand, Consumer<String> notes) {
+public record BackupInvoker(BackupStack stack, String listCommand, Consumer<String> onProgress) {
   /** Takes one backup, and returns its receipt. */
-  public Receipt take(String label) throws ExplainedException, InterruptedException {
+  public Receipt takeBackup(String label) throws ExplainedException, InterruptedException {
     Response response;
     try {
       response =
-          new DeployedFunction(stack, stack.backupFunction(), notes)
+          new DeployedFunction(stack, stack.backupFunctionName(), onProgress)
               .invoke(Json.of("label", label));
     } catch (ExplainedException failure) {
       if (failure instanceof InvalidInputException) {
@@ -38,7 +39,7 @@ public record BackupInvoker(BackupStack stack, String listCommand, Consumer<Stri
       throw new ExplainedException(
           failure.getMessage()
               + " The backup may still be running, for up to "
-              + stack.timeout().toMinutes()
+              + stack.functionTimeout().toMinutes()
               + " minutes. Before you start another, look for it with: "
               + listCommand,
           failure);
@@ -67,11 +68,12 @@ public record BackupInvoker(BackupStack stack, String listCommand, Consumer<Stri
    * Invokes the audit function to run the age check and the backup audit, which publish the metrics
    * for the alarms. Returns the problems that the audit found.
    */
-  public List<String> audit() throws ExplainedException, InterruptedException {
-    DeployedFunction function = new DeployedFunction(stack, stack.auditFunction(), notes);
-    run(function, "age");
+  public List<String> runAudit() throws ExplainedException, InterruptedException {
+    DeployedFunction function =
+        new DeployedFunction(stack, stack.readAuditFunctionName(), onProgress);
+    invokeAuditAction(function, "age");
     List<String> problems = new ArrayList<>();
-    for (JsonObject problem : Json.objects(run(function, "audit"), "problems")) {
+    for (JsonObject problem : Json.objects(invokeAuditAction(function, "audit"), "problems")) {
       problems.add(
           Json.text(problem, "subject").orElse("")
               + ": "
@@ -80,7 +82,7 @@ public record BackupInvoker(BackupStack stack, String listCommand, Consumer<Stri
     return problems;
   }
 
-  private static JsonObject run(DeployedFunction function, String action)
+  private static JsonObject invokeAuditAction(DeployedFunction function, String action)
       throws ExplainedException, InterruptedException {
     Response response = function.invoke(Json.of("action", action));
     if (response.failed()) {

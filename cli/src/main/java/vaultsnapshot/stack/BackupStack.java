@@ -38,7 +38,8 @@ public record BackupStack(
           account.call(
               CloudFormationClient.builder(),
               "cloudformation:DescribeStacks",
-              stacks -> stacks.describeStacks(request -> request.stackName(name)).stacks());
+              cloudFormation ->
+                  cloudFormation.describeStacks(request -> request.stackName(name)).stacks());
       return found.stream()
           .map(stack -> of(account, stack))
           .filter(BackupStack::exists)
@@ -79,10 +80,10 @@ public record BackupStack(
         account.call(
             CloudFormationClient.builder(),
             "cloudformation:DescribeStacks and cloudformation:ListStacks",
-            stacks -> stacks.describeStacksPaginator().stacks().stream().toList());
+            cloudFormation -> cloudFormation.describeStacksPaginator().stacks().stream().toList());
     return all.stream()
         .map(stack -> of(account, stack))
-        .filter(stack -> stack.isOurs() && stack.exists())
+        .filter(stack -> stack.usesOurTemplate() && stack.exists())
         .toList();
   }
 
@@ -90,11 +91,11 @@ public record BackupStack(
     Map<String, String> parameters = new HashMap<>();
     stack
         .parameters()
-        .forEach(one ->
+        .forEach(entry ->
             parameters.put(
-                one.parameterKey(), Objects.requireNonNullElse(one.parameterValue(), "")));
+                entry.parameterKey(), Objects.requireNonNullElse(entry.parameterValue(), "")));
     Map<String, String> outputs = new HashMap<>();
-    stack.outputs().forEach(one -> outputs.put(one.outputKey(), one.outputValue()));
+    stack.outputs().forEach(entry -> outputs.put(entry.outputKey(), entry.outputValue()));
     return new BackupStack(
         account,
         stack.stackName(),
@@ -111,7 +112,7 @@ public record BackupStack(
    * parameters that all template versions have, because the template's description differs between
    * versions.
    */
-  private boolean isOurs() {
+  private boolean usesOurTemplate() {
     return parameters
         .keySet()
         .containsAll(Set.of("ClusterName", "VaultAddr", SamEnvironment.SECRET_ARN_PARAMETER));
@@ -122,7 +123,7 @@ public record BackupStack(
    * must have been deployed to count, because ours has none until its first change set runs.
    */
   public boolean isForeign() {
-    return !isOurs()
+    return !usesOurTemplate()
         && (!parameters.isEmpty() || state.matches("(CREATE|UPDATE|IMPORT).*_COMPLETE"));
   }
 
@@ -132,7 +133,7 @@ public record BackupStack(
 
   /** Fails if the stack's creation hasn't succeeded, or if its template is too old or not ours. */
   public void requireUsable() throws ExplainedException {
-    if (backupFunction().isEmpty() && isForeign()) {
+    if (backupFunctionName().isEmpty() && isForeign()) {
       throw new ExplainedException(
           "The stack %s belongs to another application. Check the stack's name, the Region and your AWS profile."
               .formatted(name));
@@ -149,14 +150,14 @@ public record BackupStack(
           "The stack %1$s failed to create (%2$s), so you must delete it and deploy again. First, find the cause with 'aws cloudformation describe-stack-events %3$s --stack-name %1$s'. If it mentions 'MemorySize', your account has a low Lambda memory quota, so set MemoryMegabytes=512. Then run 'aws cloudformation delete-stack %3$s --stack-name %1$s', and deploy again."
               .formatted(name, state, account.cliOptions()));
     }
-    if (backupFunction().isEmpty()) {
+    if (backupFunctionName().isEmpty()) {
       throw new ExplainedException(
           "The stack %s isn't ready: its status is %s, and its outputs list no backup function (SnapshotFunction). %s"
-              .formatted(name, state, rollbackAdvice().orElseGet(this::adviceWithoutFunction)));
+              .formatted(name, state, rollbackAdvice().orElseGet(this::missingFunctionAdvice)));
     }
   }
 
-  private String adviceWithoutFunction() {
+  private String missingFunctionAdvice() {
     // Don't advise waiting in REVIEW_IN_PROGRESS, which lasts until a person confirms the first
     // deployment.
     if (state.endsWith("_IN_PROGRESS") && !state.equals("REVIEW_IN_PROGRESS")) {
@@ -187,7 +188,7 @@ public record BackupStack(
    */
   public boolean sharesMetricsWith(BackupStack other) {
     return !id.equals(other.id)
-        && !other.backupFunction().isEmpty()
+        && !other.backupFunctionName().isEmpty()
         && cluster().equals(other.cluster())
         && regionAndAccount().equals(other.regionAndAccount());
   }
@@ -208,19 +209,21 @@ public record BackupStack(
   }
 
   /** Returns the name of the function that takes backups. */
-  public String backupFunction() {
+  public String backupFunctionName() {
     return outputs.getOrDefault("SnapshotFunction", "");
   }
 
   /** Returns the name of the function that checks the stored snapshots. */
-  public String auditFunction() throws ExplainedException {
-    return resource("AWS::Lambda::Function", "AuditFunction");
+  public String readAuditFunctionName() throws ExplainedException {
+    return readResourceId("AWS::Lambda::Function", "AuditFunction");
   }
 
   /** Returns the ARN of the SNS topic that gets the alarms. */
-  public String alarmTopic() throws ExplainedException {
-    String given = parameter("AlarmTopicArn");
-    return given.isEmpty() ? resource("AWS::SNS::Topic", "AlarmTopic") : given;
+  public String readAlarmTopicArn() throws ExplainedException {
+    String configuredArn = parameter("AlarmTopicArn");
+    return configuredArn.isEmpty()
+        ? readResourceId("AWS::SNS::Topic", "AlarmTopic")
+        : configuredArn;
   }
 
   /**
@@ -228,7 +231,7 @@ public record BackupStack(
    * parameter, returns the current template's default, which matches how the old template behaves.
    */
   public String parameter(String parameter) {
-    return parameters.getOrDefault(parameter, TemplateDefaults.of(parameter));
+    return parameters.getOrDefault(parameter, TemplateDefaults.defaultValue(parameter));
   }
 
   /**
@@ -240,7 +243,7 @@ public record BackupStack(
   }
 
   /** Returns how long Lambda lets each function run. */
-  Duration timeout() {
+  Duration functionTimeout() {
     return Duration.ofMinutes(Long.parseLong(parameter("TimeoutMinutes")));
   }
 
@@ -249,9 +252,9 @@ public record BackupStack(
    * MaxAgeHours plus the function's timeout, because a backup can run that long before its snapshot
    * appears.
    */
-  public Duration maxAge() {
+  public Duration maxSnapshotAge() {
     double hours = Double.parseDouble(parameter("MaxAgeHours"));
-    return Duration.ofMinutes(Math.round(hours * 60)).plus(timeout());
+    return Duration.ofMinutes(Math.round(hours * 60)).plus(functionTimeout());
   }
 
   /** Returns how old the last restore test may be, or nothing if the stack expects no tests. */
@@ -262,7 +265,7 @@ public record BackupStack(
 
   /** Returns whether the stack was created so recently that no backup can be overdue yet. */
   public boolean isNew(Instant now) {
-    return createdAt.plus(maxAge()).isAfter(now);
+    return createdAt.plus(maxSnapshotAge()).isAfter(now);
   }
 
   /**
@@ -274,27 +277,29 @@ public record BackupStack(
   }
 
   /** Returns the physical IDs of the stack's resources of one type, by their logical IDs. */
-  public Map<String, String> resources(String type) throws ExplainedException {
+  public Map<String, String> readResourceIds(String type) throws ExplainedException {
     List<StackResource> all =
         account.call(
             CloudFormationClient.builder(),
             "cloudformation:DescribeStackResources",
-            stacks ->
-                stacks.describeStackResources(request -> request.stackName(name)).stackResources());
-    Map<String, String> names = new TreeMap<>();
+            cloudFormation ->
+                cloudFormation
+                    .describeStackResources(request -> request.stackName(name))
+                    .stackResources());
+    Map<String, String> physicalIds = new TreeMap<>();
     for (StackResource resource : all) {
       if (resource.resourceType().equals(type) && resource.physicalResourceId() != null) {
-        names.put(resource.logicalResourceId(), resource.physicalResourceId());
+        physicalIds.put(resource.logicalResourceId(), resource.physicalResourceId());
       }
     }
-    return names;
+    return physicalIds;
   }
 
   /**
    * Returns the physical ID of one of the stack's resources. Fails if the stack doesn't have it.
    */
-  public String resource(String type, String logicalId) throws ExplainedException {
-    String found = resources(type).get(logicalId);
+  public String readResourceId(String type, String logicalId) throws ExplainedException {
+    String found = readResourceIds(type).get(logicalId);
     if (found == null) {
       throw new ExplainedException(
           "The stack %s has no resource %s. Deploy the stack again.".formatted(name, logicalId));

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 record Cron(
     SortedSet<Integer> minutes,
     SortedSet<Integer> hours,
-    Set<Integer> days,
+    Set<Integer> daysOfMonth,
     Set<Integer> months,
     Set<Integer> weekdays) {
   private static final List<String> MONTHS =
@@ -36,7 +36,8 @@ record Cron(
    * Matches one comma-separated part of a cron field: a value or a range, optionally with a step,
    * as in {@code 8-18/2}.
    */
-  private static final Pattern PART = Pattern.compile("(\\w+)(?:-(\\w+))?(?:/([1-9]\\d?))?");
+  private static final Pattern RANGE_WITH_STEP =
+      Pattern.compile("(\\w+)(?:-(\\w+))?(?:/([1-9]\\d?))?");
 
   /**
    * The first day of the two years that are simulated to find the longest interval between runs.
@@ -57,40 +58,40 @@ record Cron(
     try {
       return Optional.of(
           new Cron(
-              values(fields.get(0), 0, 59, List.of()),
-              values(fields.get(1), 0, 23, List.of()),
-              values(fields.get(2), 1, 31, List.of()),
-              values(fields.get(3), 1, 12, MONTHS),
-              values(fields.get(4), 1, 7, WEEKDAYS)));
+              parseField(fields.get(0), 0, 59, List.of()),
+              parseField(fields.get(1), 0, 23, List.of()),
+              parseField(fields.get(2), 1, 31, List.of()),
+              parseField(fields.get(3), 1, 12, MONTHS),
+              parseField(fields.get(4), 1, 7, WEEKDAYS)));
     } catch (IllegalArgumentException unknownForm) {
       return Optional.empty();
     }
   }
 
-  private static SortedSet<Integer> values(String field, int min, int max, List<String> names) {
+  private static SortedSet<Integer> parseField(String field, int min, int max, List<String> names) {
     SortedSet<Integer> values = new TreeSet<>();
-    int count = max - min + 1;
+    int valueCount = max - min + 1;
     for (String part : field.replaceAll("[*?]", min + "-" + max).split(",", -1)) {
-      Matcher range = PART.matcher(part);
+      Matcher range = RANGE_WITH_STEP.matcher(part);
       if (!range.matches()) {
         throw new IllegalArgumentException(part);
       }
-      int first = number(range.group(1), names);
+      int firstValue = parseValue(range.group(1), names);
       int step = range.group(3) == null ? 1 : Integer.parseInt(range.group(3));
-      int last = range.group(3) == null ? first : max;
+      int lastValue = range.group(3) == null ? firstValue : max;
       if (range.group(2) != null) {
-        last = number(range.group(2), names);
+        lastValue = parseValue(range.group(2), names);
       }
       // A range such as 22-2 wraps around.
-      int length = Math.floorMod(last - first, count);
+      int length = Math.floorMod(lastValue - firstValue, valueCount);
       for (int offset = 0; offset <= length; offset += step) {
-        values.add(min + Math.floorMod(first - min + offset, count));
+        values.add(min + Math.floorMod(firstValue - min + offset, valueCount));
       }
     }
     return values;
   }
 
-  private static int number(String text, List<String> names) {
+  private static int parseValue(String text, List<String> names) {
     return names.contains(text) ? names.indexOf(text) + 1 : Integer.parseInt(text);
   }
 
@@ -101,7 +102,7 @@ record Cron(
   Optional<Duration> longestInterval() {
     List<Instant> runs = new ArrayList<>();
     for (LocalDate day : FIRST_DAY.datesUntil(FIRST_DAY.plusYears(2)).toList()) {
-      if (selects(day)) {
+      if (matchesDay(day)) {
         runs.addAll(runsOn(day));
       }
     }
@@ -110,9 +111,9 @@ record Cron(
         .max(Comparator.naturalOrder());
   }
 
-  private boolean selects(LocalDate day) {
+  private boolean matchesDay(LocalDate day) {
     int weekday = day.getDayOfWeek().getValue() % 7 + 1;
-    return days.contains(day.getDayOfMonth())
+    return daysOfMonth.contains(day.getDayOfMonth())
         && months.contains(day.getMonthValue())
         && weekdays.contains(weekday);
   }

@@ -20,18 +20,18 @@ import vaultsnapshot.core.text.Printable;
 /**
  * Invokes one of a stack's two Lambda functions: the backup function or the audit function.
  *
- * @param notes receives a progress message for the user if Lambda must first reactivate the idle
- *     function
+ * @param onProgress receives a progress message for the user if Lambda must first reactivate the
+ *     idle function
  */
-public record DeployedFunction(BackupStack stack, String name, Consumer<String> notes) {
+public record DeployedFunction(BackupStack stack, String name, Consumer<String> onProgress) {
   /**
    * How much longer than the function's timeout to wait for a response. Lambda sends nothing until
    * the function ends, so the socket timeout must be the longer of the two.
    */
   private static final Duration RESPONSE_MARGIN = Duration.ofMinutes(1);
 
-  private static final Duration MAX_WAKE_UP = Duration.ofMinutes(5);
-  private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
+  private static final Duration REACTIVATION_TIMEOUT = Duration.ofMinutes(5);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
   /**
    * The error codes that Lambda returns while it reactivates an idle function. Lambda reclaims an
@@ -39,7 +39,7 @@ public record DeployedFunction(BackupStack stack, String name, Consumer<String> 
    * Meanwhile, the function is Pending, which causes a conflict error. An inactive function's code
    * must be reloaded too.
    */
-  private static final Set<String> WAKING_UP =
+  private static final Set<String> REACTIVATION_ERROR_CODES =
       Set.of(
           "ResourceNotReadyException",
           "ENINotReadyException",
@@ -67,26 +67,26 @@ public record DeployedFunction(BackupStack stack, String name, Consumer<String> 
    * already be running.
    */
   public Response invoke(JsonObject detail) throws ExplainedException, InterruptedException {
-    Instant deadline = Instant.now().plus(MAX_WAKE_UP);
-    for (boolean first = true; ; first = false) {
+    Instant deadline = Instant.now().plus(REACTIVATION_TIMEOUT);
+    for (boolean isFirstAttempt = true; ; isFirstAttempt = false) {
       try {
         return invokeOnce(detail);
       } catch (ExplainedException failure) {
-        if (!isWakingUp(failure) || Instant.now().isAfter(deadline)) {
-          throw explainThrottling(failure);
+        if (!isReactivating(failure) || Instant.now().isAfter(deadline)) {
+          throw withThrottlingHint(failure);
         }
       }
-      if (first) {
-        notes.accept(
+      if (isFirstAttempt) {
+        onProgress.accept(
             "Lambda is reactivating the function, which can happen after a long idle period. Waiting for up to %d minutes."
-                .formatted(MAX_WAKE_UP.toMinutes()));
+                .formatted(REACTIVATION_TIMEOUT.toMinutes()));
       }
-      Thread.sleep(RETRY_PAUSE);
+      Thread.sleep(RETRY_DELAY);
     }
   }
 
   /** Adds the cause if it is reserved concurrency, for which Lambda only says "Rate Exceeded". */
-  private ExplainedException explainThrottling(ExplainedException failure) {
+  private ExplainedException withThrottlingHint(ExplainedException failure) {
     if (failure.getCause() instanceof TooManyRequestsException error
         && (error.reason() == ThrottleReason.RESERVED_FUNCTION_CONCURRENT_INVOCATION_LIMIT_EXCEEDED
             || error.reason() == ThrottleReason.RESERVED_FUNCTION_INVOCATION_RATE_LIMIT_EXCEEDED)) {
@@ -99,9 +99,9 @@ public record DeployedFunction(BackupStack stack, String name, Consumer<String> 
     return failure;
   }
 
-  private static boolean isWakingUp(ExplainedException failure) {
+  private static boolean isReactivating(ExplainedException failure) {
     return failure.getCause() instanceof AwsServiceException error
-        && WAKING_UP.contains(new AwsErrorResponse(error).code());
+        && REACTIVATION_ERROR_CODES.contains(new AwsErrorResponse(error).codeOrStatus());
   }
 
   /** Returns whether a failure proves that the function didn't start. */
@@ -112,7 +112,8 @@ public record DeployedFunction(BackupStack stack, String name, Consumer<String> 
     // Lambda's own 502 errors, such as InvalidSubnetIDException, all mean that the function
     // couldn't start. A 502 from a proxy has no such error code, and proves nothing.
     return error.statusCode() < 500
-        || (error.statusCode() == 502 && new AwsErrorResponse(error).code().endsWith("Exception"));
+        || (error.statusCode() == 502
+            && new AwsErrorResponse(error).codeOrStatus().endsWith("Exception"));
   }
 
   private Response invokeOnce(JsonObject detail) throws ExplainedException {
@@ -124,7 +125,7 @@ public record DeployedFunction(BackupStack stack, String name, Consumer<String> 
                 LambdaClient.builder()
                     .overrideConfiguration(
                         settings -> settings.retryStrategy(AwsRetryStrategy.doNotRetry())),
-                stack.timeout().plus(RESPONSE_MARGIN),
+                stack.functionTimeout().plus(RESPONSE_MARGIN),
                 "lambda:InvokeFunction",
                 lambda -> lambda.invoke(request -> request.functionName(name).payload(event)));
     return new Response(response.functionError() != null, response.payload().asUtf8String());

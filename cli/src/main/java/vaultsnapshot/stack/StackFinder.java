@@ -23,19 +23,21 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
  *     environment
  */
 public record StackFinder(
-    AwsProfileChoice aws, List<SamEnvironment> environments, Optional<String> firstReadError) {
+    AwsProfileChoice profileChoice,
+    List<SamEnvironment> environments,
+    Optional<String> firstReadError) {
   /**
    * Creates a finder for the clusters in this samconfig.toml. If the file doesn't exist, the finder
    * has no configured clusters.
    */
-  public static StackFinder of(AwsProfileChoice aws, Path file) throws IOException {
-    List<SamEnvironment> clusters = new ArrayList<>();
+  public static StackFinder of(AwsProfileChoice profileChoice, Path file) throws IOException {
+    List<SamEnvironment> clusterEnvironments = new ArrayList<>();
     List<String> problems = new ArrayList<>();
     if (Files.exists(file)) {
-      for (SamEnvironment environment : SamEnvironment.read(file).environments()) {
+      for (SamEnvironment environment : SamEnvironment.read(file).allEnvironments()) {
         try {
           if (environment.isSetUp() && environment.namesDeployment()) {
-            clusters.add(environment);
+            clusterEnvironments.add(environment);
           }
         } catch (InvalidInputException problem) {
           problems.add(
@@ -44,11 +46,11 @@ public record StackFinder(
         }
       }
     }
-    return new StackFinder(aws, clusters, problems.stream().findFirst());
+    return new StackFinder(profileChoice, clusterEnvironments, problems.stream().findFirst());
   }
 
   /** Returns all environments that name a stack. Fails if any environment is unreadable. */
-  public List<SamEnvironment> allWithStackName() throws InvalidInputException {
+  public List<SamEnvironment> environmentsWithStackName() throws InvalidInputException {
     return withStackName(environmentsOf(Optional.empty()));
   }
 
@@ -64,16 +66,16 @@ public record StackFinder(
    */
   private List<SamEnvironment> environmentsOf(Optional<String> cluster)
       throws InvalidInputException {
-    List<SamEnvironment> matching = new ArrayList<>();
+    List<SamEnvironment> matches = new ArrayList<>();
     for (SamEnvironment environment : environments) {
       if (cluster.isEmpty() || cluster.get().equals(environment.cluster())) {
-        matching.add(environment);
+        matches.add(environment);
       }
     }
-    if (firstReadError.isPresent() && (cluster.isEmpty() || matching.isEmpty())) {
+    if (firstReadError.isPresent() && (cluster.isEmpty() || matches.isEmpty())) {
       throw new InvalidInputException(firstReadError.get());
     }
-    return matching;
+    return matches;
   }
 
   /**
@@ -81,14 +83,16 @@ public record StackFinder(
    * cluster if none is given. Returns empty, without calling AWS, if the file has no matching
    * environment.
    */
-  public Optional<BackupStack> inSamConfig(Optional<String> cluster) throws ExplainedException {
+  public Optional<BackupStack> findViaSamConfig(Optional<String> cluster)
+      throws ExplainedException {
     Optional<SamEnvironment> environment = environmentOf(cluster);
     if (environment.isEmpty()) {
       return Optional.empty();
     }
     BackupStack stack =
         BackupStack.require(
-            AwsAccount.of(aws, environment.get()), environment.get().stackName().orElseThrow());
+            AwsAccount.of(profileChoice, environment.get()),
+            environment.get().stackName().orElseThrow());
     if (cluster.isPresent() && !stack.cluster().equals(cluster.get())) {
       throw new InvalidInputException(
           environment.get().file()
@@ -104,10 +108,10 @@ public record StackFinder(
    */
   public Optional<SamEnvironment> environmentOf(Optional<String> cluster)
       throws InvalidInputException {
-    List<SamEnvironment> matching = environmentsOf(cluster);
-    List<SamEnvironment> named = withStackName(matching);
+    List<SamEnvironment> matches = environmentsOf(cluster);
+    List<SamEnvironment> namedEnvironments = withStackName(matches);
     Set<String> clusterNames = new HashSet<>();
-    for (SamEnvironment environment : matching) {
+    for (SamEnvironment environment : matches) {
       clusterNames.add(
           environment.cluster().isEmpty()
               ? "(no ClusterName in samconfig.toml)"
@@ -115,34 +119,38 @@ public record StackFinder(
     }
     // A cluster without a stack_name counts too, or the other cluster would be taken for the only
     // one.
-    if (clusterNames.size() > 1 && !named.isEmpty()) {
-      throw ambiguous(Optional.empty(), List.copyOf(clusterNames));
+    if (clusterNames.size() > 1 && !namedEnvironments.isEmpty()) {
+      throw ambiguityError(Optional.empty(), List.copyOf(clusterNames));
     }
-    if (named.size() > 1) {
-      throw ambiguous(
-          Optional.of(named.getFirst().cluster()),
-          named.stream().map(environment -> environment.stackName().orElseThrow()).toList());
+    if (namedEnvironments.size() > 1) {
+      throw ambiguityError(
+          Optional.of(namedEnvironments.getFirst().cluster()),
+          namedEnvironments.stream()
+              .map(environment -> environment.stackName().orElseThrow())
+              .toList());
     }
-    return named.stream().findFirst();
+    return namedEnvironments.stream().findFirst();
   }
 
   /**
    * Returns the stack that backs up this cluster, or the only stack if no cluster is given. It
-   * first tries {@link #inSamConfig}, and then searches all stacks in the Region.
+   * first tries {@link #findViaSamConfig}, and then searches all stacks in the Region.
    */
   public BackupStack find(Optional<String> cluster) throws ExplainedException {
-    Optional<BackupStack> configured = inSamConfig(cluster);
-    if (configured.isPresent()) {
-      return configured.get();
+    Optional<BackupStack> configuredStack = findViaSamConfig(cluster);
+    if (configuredStack.isPresent()) {
+      return configuredStack.get();
     }
-    List<SamEnvironment> unnamed = environmentsOf(cluster);
-    return unnamed.size() == 1 ? searchWithoutName(unnamed.getFirst()) : searchRegion(cluster);
+    List<SamEnvironment> unnamedEnvironments = environmentsOf(cluster);
+    return unnamedEnvironments.size() == 1
+        ? searchForUnnamedStack(unnamedEnvironments.getFirst())
+        : searchRegion(cluster);
   }
 
   /**
    * Searches for an environment's stack, whose name the user may pass to each {@code sam deploy}.
    */
-  private BackupStack searchWithoutName(SamEnvironment environment) throws ExplainedException {
+  private BackupStack searchForUnnamedStack(SamEnvironment environment) throws ExplainedException {
     try {
       return searchRegion(Optional.of(environment.cluster()).filter(name -> !name.isEmpty()));
     } catch (InvalidInputException notFound) {
@@ -151,41 +159,46 @@ public record StackFinder(
   }
 
   private BackupStack searchRegion(Optional<String> cluster) throws ExplainedException {
-    AwsAccount account = AwsAccount.ofShell(aws);
-    List<BackupStack> all = BackupStack.findAll(account);
-    List<BackupStack> matching =
-        all.stream()
+    AwsAccount account = AwsAccount.ofShell(profileChoice);
+    List<BackupStack> regionStacks = BackupStack.findAll(account);
+    List<BackupStack> matches =
+        regionStacks.stream()
             .filter(stack -> cluster.isEmpty() || cluster.get().equals(stack.cluster()))
             .toList();
-    if (matching.isEmpty()) {
-      String others = all.stream().map(BackupStack::cluster).collect(Collectors.joining(", "));
+    if (matches.isEmpty()) {
+      String otherClusters =
+          regionStacks.stream().map(BackupStack::cluster).collect(Collectors.joining(", "));
       throw new InvalidInputException(
           "Configuration error",
           "No stack in %s backs up %s. Check the Region and your AWS profile.%s\n%s"
               .formatted(
                   account.region(),
                   cluster.map(name -> "the cluster '" + name + "'").orElse("a cluster"),
-                  all.isEmpty()
+                  regionStacks.isEmpty()
                       ? " To back up from this machine instead of Lambda, run 'vault-snapshot snapshot'."
-                      : " Clusters with a stack in this Region: " + others,
+                      : " Clusters with a stack in this Region: " + otherClusters,
                   BackupStack.retainedBucketAdvice(account)));
     }
-    if (matching.size() > 1) {
-      throw ambiguous(
+    if (matches.size() > 1) {
+      throw ambiguityError(
           cluster,
-          matching.stream().map(one -> cluster.isEmpty() ? one.cluster() : one.name()).toList());
+          matches.stream()
+              .map(stack -> cluster.isEmpty() ? stack.cluster() : stack.name())
+              .toList());
     }
-    matching.getFirst().requireUsable();
-    return matching.getFirst();
+    matches.getFirst().requireUsable();
+    return matches.getFirst();
   }
 
-  private static InvalidInputException ambiguous(Optional<String> cluster, List<String> names) {
-    String list = names.stream().sorted().collect(Collectors.joining(", "));
+  private static InvalidInputException ambiguityError(
+      Optional<String> cluster, List<String> names) {
+    String joinedNames = names.stream().sorted().collect(Collectors.joining(", "));
     return new InvalidInputException(
         "Configuration error",
         cluster.isEmpty()
-            ? "There are several clusters: %s. Choose one with --cluster NAME.".formatted(list)
+            ? "There are several clusters: %s. Choose one with --cluster NAME."
+                .formatted(joinedNames)
             : "Several stacks back up %s: %s. For check and backup, choose one with --stack-name."
-                .formatted(cluster.get(), list));
+                .formatted(cluster.get(), joinedNames));
   }
 }

@@ -16,34 +16,35 @@ public record StackVersion(Optional<String> number) {
   public static final StackVersion UNKNOWN = new StackVersion(Optional.empty());
 
   /** The version number shared by all early releases, whose functions didn't report a version. */
-  private static final String EARLY_RELEASE = "0.1.0";
+  private static final String EARLY_RELEASE_NUMBER = "0.1.0";
 
-  private static final Pattern NUMBER = Pattern.compile("\\d{1,9}(\\.\\d{1,9}){2}(-[\\w.]+)?");
+  private static final Pattern NUMBER_PATTERN =
+      Pattern.compile("\\d{1,9}(\\.\\d{1,9}){2}(-[\\w.]+)?");
 
   /**
    * Determines a stack's version.
    *
-   * @param reported the version that one of the stack's functions has reported since the last
-   *     deployment, if any
+   * @param reportedVersion the version that one of the stack's functions has reported since the
+   *     last deployment, if any
    */
-  public static StackVersion of(BackupStack stack, Optional<String> reported) {
+  public static StackVersion of(BackupStack stack, Optional<String> reportedVersion) {
     // A stack without this parameter must be version 0.1.0, because every later template has it.
     if (!stack.parameters().containsKey("RestoreTestDays")) {
-      return new StackVersion(Optional.of(EARLY_RELEASE));
+      return new StackVersion(Optional.of(EARLY_RELEASE_NUMBER));
     }
-    return new StackVersion(reported.filter(NUMBER.asMatchPredicate()));
+    return new StackVersion(reportedVersion.filter(NUMBER_PATTERN.asMatchPredicate()));
   }
 
   public boolean isEarlyRelease() {
-    return number.equals(Optional.of(EARLY_RELEASE));
+    return number.equals(Optional.of(EARLY_RELEASE_NUMBER));
   }
 
   /** Returns advice on what to upgrade if the stack and the CLI have different versions. */
-  public Optional<String> advice() {
-    return number.flatMap(stack -> advice(stack, Version.NUMBER));
+  public Optional<String> upgradeAdvice() {
+    return number.flatMap(stack -> upgradeAdvice(stack, Version.NUMBER));
   }
 
-  static Optional<String> advice(String stack, String cliVersion) {
+  static Optional<String> upgradeAdvice(String stack, String cliVersion) {
     int order =
         ModuleDescriptor.Version.parse(stack).compareTo(ModuleDescriptor.Version.parse(cliVersion));
     if (order == 0) {

@@ -7,7 +7,7 @@ import java.util.Map;
  * CloudFormation for them would need another permission.
  */
 public final class TemplateDefaults {
-  private static final Map<String, String> NOT_EMPTY =
+  private static final Map<String, String> NON_EMPTY_DEFAULTS =
       Map.ofEntries(
           Map.entry("Schedule", "rate(1 hour)"),
           Map.entry("MaxAgeHours", "3"),
@@ -23,7 +23,7 @@ public final class TemplateDefaults {
 
   private TemplateDefaults() {}
 
-  public static String of(String parameter) {
-    return NOT_EMPTY.getOrDefault(parameter, "");
+  public static String defaultValue(String parameter) {
+    return NON_EMPTY_DEFAULTS.getOrDefault(parameter, "");
   }
 }

@@ -42,14 +42,18 @@ import vaultsnapshot.core.vault.login.VaultToken;
  */
 public record DataApi(
     RequestSender sender, URI node, VaultToken token, String namespace, Duration timeout) {
-  private static final Duration TIMEOUT = Duration.ofMinutes(5);
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
   private static final Pattern NON_ASCII = Pattern.compile("\\P{ASCII}+");
 
   /** Returns the API at the session's active node, with the session's token. */
   public static DataApi of(VaultSession session, String namespace) {
     return new DataApi(
-        session.vault().sender(), session.node().address(), session.token(), namespace, TIMEOUT);
+        session.vault().sender(),
+        session.node().address(),
+        session.token(),
+        namespace,
+        DEFAULT_TIMEOUT);
   }
 
   /** Returns the API at the client's first configured address. */
@@ -59,12 +63,13 @@ public record DataApi(
 
   /** Returns the API at {@code address}, which must be trusted. */
   public static DataApi of(VaultClient vault, URI address, Secret token, String namespace) {
-    return new DataApi(vault.sender(), address, VaultToken.given(token), namespace, TIMEOUT);
+    return new DataApi(
+        vault.sender(), address, VaultToken.given(token), namespace, DEFAULT_TIMEOUT);
   }
 
-  /** Returns a copy whose paths are relative to the namespace {@code other}. */
-  public DataApi inNamespace(String other) {
-    return new DataApi(sender, node, token, other, timeout);
+  /** Returns a copy whose paths are relative to the namespace {@code newNamespace}. */
+  public DataApi inNamespace(String newNamespace) {
+    return new DataApi(sender, node, token, newNamespace, timeout);
   }
 
   /**
@@ -82,8 +87,8 @@ public record DataApi(
   }
 
   /** Returns a copy with another timeout for each call. */
-  public DataApi withTimeout(Duration limit) {
-    return new DataApi(sender, node, token, namespace, limit);
+  public DataApi withTimeout(Duration newTimeout) {
+    return new DataApi(sender, node, token, namespace, newTimeout);
   }
 
   /**
@@ -99,16 +104,16 @@ public record DataApi(
    * has no {@code enterprise} field.
    */
   public boolean isOpenBao() throws VaultException, InterruptedException {
-    JsonObject health = health();
+    JsonObject health = readHealth();
     return !health.has("enterprise") && !Json.text(health, "version").orElse("").startsWith("1.");
   }
 
   /** Returns the server's version, or an empty string if the listener hides it. */
   public String readServerVersion() throws VaultException, InterruptedException {
-    return Json.text(health(), "version").orElse("");
+    return Json.text(readHealth(), "version").orElse("");
   }
 
-  private JsonObject health() throws VaultException, InterruptedException {
+  private JsonObject readHealth() throws VaultException, InterruptedException {
     // Ignore the HTTP status. It only reports the node's state, such as 474 for a standby that has
     // missed a heartbeat, and the body has the version in either case.
     return send(VaultRequest.of(VaultOperation.PRODUCT))
@@ -138,7 +143,7 @@ public record DataApi(
    * refuses the lookup.
    */
   public TokenStatus lookUpToken() throws IOException, InterruptedException {
-    return TokenStatus.read(readIfAllowed("auth/token/lookup-self"));
+    return TokenStatus.fromJson(readIfAllowed("auth/token/lookup-self"));
   }
 
   /**
@@ -211,12 +216,12 @@ public record DataApi(
   }
 
   private List<String> listNamespaces(String parent) throws VaultException, InterruptedException {
-    List<String> all = new ArrayList<>();
+    List<String> namespaces = new ArrayList<>();
     for (String child : list(parent + "sys/namespaces")) {
-      all.add(parent + child);
-      all.addAll(listNamespaces(parent + child));
+      namespaces.add(parent + child);
+      namespaces.addAll(listNamespaces(parent + child));
     }
-    return all;
+    return namespaces;
   }
 
   private Optional<JsonObject> read(VaultRequest request)
@@ -245,31 +250,32 @@ public record DataApi(
   public JsonObject write(String path, JsonObject body, JsonObject data)
       throws VaultException, InterruptedException {
     List<Secret> secrets = new ArrayList<>();
-    addValues(data, secrets);
+    collectSecrets(data, secrets);
     VaultRequest request =
         request(VaultOperation.WRITE_SECRET, path, "")
             .withBody(body, secrets.toArray(Secret[]::new));
-    VaultResponse response = change(request);
+    VaultResponse response = sendTrackedWrite(request);
     return response.json().flatMap(json -> Json.object(json, "data")).orElseGet(JsonObject::new);
   }
 
   /** Deletes a path. Vault also reports success if the path doesn't exist. */
   public void delete(String path) throws VaultException, InterruptedException {
-    change(request(VaultOperation.DELETE, path, ""));
+    sendTrackedWrite(request(VaultOperation.DELETE, path, ""));
   }
 
-  private VaultResponse change(VaultRequest request) throws VaultException, InterruptedException {
+  private VaultResponse sendTrackedWrite(VaultRequest request)
+      throws VaultException, InterruptedException {
     try {
       VaultResponse response = send(request);
       // Search the body, because redacting a short secret can garble the exception's message.
       if (response.status() == 400 && response.body().contains("check-and-set")) {
-        WriteTracker.addCasConflict();
+        WriteTracker.recordCasConflict();
       }
       requireSuccess(response);
-      WriteTracker.addAccepted();
+      WriteTracker.recordAcceptedWrite();
       return response;
     } catch (VaultException failure) {
-      WriteTracker.addFailed(failure);
+      WriteTracker.recordFailedWrite(failure);
       throw failure;
     }
   }
@@ -278,10 +284,11 @@ public record DataApi(
     return sender.withDeadline(Instant.now().plus(timeout)).send(node, request);
   }
 
-  private static void addValues(JsonElement data, List<Secret> values) {
+  private static void collectSecrets(JsonElement data, List<Secret> values) {
     switch (data) {
-      case JsonObject object -> object.asMap().values().forEach(value -> addValues(value, values));
-      case JsonArray array -> array.forEach(value -> addValues(value, values));
+      case JsonObject object ->
+          object.asMap().values().forEach(value -> collectSecrets(value, values));
+      case JsonArray array -> array.forEach(value -> collectSecrets(value, values));
       case JsonPrimitive value when !value.isBoolean() ->
           values.add(new Secret(value.getAsString()));
       default -> {
@@ -291,16 +298,16 @@ public record DataApi(
   }
 
   private VaultRequest request(VaultOperation operation, String path, String query) {
-    String root = namespace.isEmpty() ? "" : namespace + "/";
+    String namespacePrefix = namespace.isEmpty() ? "" : namespace + "/";
     try {
       // Percent-encode non-ASCII characters here. URI.toASCIIString() would first normalize them,
       // for example "u" and a combining diaeresis into one letter, and so address a different Vault
       // path.
-      String encoded =
+      String encodedPath =
           NON_ASCII
-              .matcher(new URI(null, null, "/v1/" + root + path, null).getRawPath())
+              .matcher(new URI(null, null, "/v1/" + namespacePrefix + path, null).getRawPath())
               .replaceAll(letters -> URLEncoder.encode(letters.group(), StandardCharsets.UTF_8));
-      return VaultRequest.of(operation, encoded + query).withToken(token.value());
+      return VaultRequest.of(operation, encodedPath + query).withToken(token.value());
     } catch (URISyntaxException invalid) {
       throw new IllegalArgumentException(invalid);
     }

@@ -29,9 +29,9 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
    * received some of them might, because OpenBao restores an archive that lacks only its last few
    * bytes.
    */
-  public static final int END_BYTES = 8_192;
+  public static final int ARCHIVE_END_BYTES = 8_192;
 
-  private static final String MARK_FIELD = "restore";
+  private static final String MARKER_FIELD = "restore";
 
   /** Returns the API at the session's active node, with the session's token. */
   public static RaftApi of(VaultSession session) {
@@ -41,7 +41,7 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
   /** Returns all members of the cluster, including those that are down. */
   public List<RaftPeer> listPeers() throws VaultException, InterruptedException {
     VaultRequest request = request(VaultOperation.RAFT_CONFIGURATION);
-    return RaftPeer.readAll(sender.sendForJson(node, request))
+    return RaftPeer.parseAll(sender.sendForJson(node, request))
         .orElseThrow(
             () -> VaultOperation.RAFT_CONFIGURATION.missingContentError(node, "list of servers"));
   }
@@ -71,7 +71,7 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
    */
   public void restore(InputStream snapshot, long sizeBytes, boolean force)
       throws IOException, InterruptedException {
-    upload(snapshot, sizeBytes, force, /* hasMark= */ false);
+    upload(snapshot, sizeBytes, force, /* hasMarker= */ false);
   }
 
   /**
@@ -84,10 +84,10 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
    */
   public void restoreAfterMarker(InputStream snapshot, long sizeBytes, boolean force)
       throws IOException, InterruptedException {
-    upload(snapshot, sizeBytes, force, /* hasMark= */ true);
+    upload(snapshot, sizeBytes, force, /* hasMarker= */ true);
   }
 
-  private void upload(InputStream snapshot, long sizeBytes, boolean force, boolean hasMark)
+  private void upload(InputStream snapshot, long sizeBytes, boolean force, boolean hasMarker)
       throws IOException, InterruptedException {
     VaultRequest request = request(force ? VaultOperation.FORCE_RESTORE : VaultOperation.RESTORE);
     RestoreBody body = new RestoreBody(snapshot, sizeBytes);
@@ -98,7 +98,7 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
       if (body.readFailure().isPresent()) {
         throw body.readFailure().get();
       }
-      if (hasMark && body.sentBytes() > Math.max(0, sizeBytes - END_BYTES)) {
+      if (hasMarker && body.sentBytes() > Math.max(0, sizeBytes - ARCHIVE_END_BYTES)) {
         failure.setOutcome(
             reader.wasRefused(failure)
                 ? VaultException.Outcome.REFUSED
@@ -122,7 +122,7 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
    */
   public void writeMarker(String value) throws VaultException, InterruptedException {
     sender
-        .send(node, request(VaultOperation.MARK).withBody(Json.of(MARK_FIELD, value)))
+        .send(node, request(VaultOperation.MARK).withBody(Json.of(MARKER_FIELD, value)))
         .requireSuccess();
   }
 
@@ -136,12 +136,12 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
     if (response.isNotFound() || (response.status() == 403 && response.hasErrorList())) {
       return false;
     }
-    return Json.text(response.requireData(), MARK_FIELD).equals(Optional.of(value));
+    return Json.text(response.requireData(), MARKER_FIELD).equals(Optional.of(value));
   }
 
   private static VaultException explainLostResponseOrThrow(
       VaultException failure, long sentBytes, long sizeBytes) throws UnclearChangeException {
-    if (sentBytes > sizeBytes - END_BYTES) {
+    if (sentBytes > sizeBytes - ARCHIVE_END_BYTES) {
       throw new UnclearChangeException(
           failure,
           "The snapshot may have been restored despite the error. Repeat the restore only if the cluster doesn't have the snapshot's data. In that case, first check the request body limit and the timeout of any gateway in front of Vault. A listener also drops its response if the upload takes longer than its http_write_timeout");

@@ -17,14 +17,14 @@ public record RaftPeer(String nodeId, String address, boolean leader, boolean vo
    * Parses the response of {@code sys/storage/raft/configuration}. Returns empty if the response
    * has no list of servers.
    */
-  static Optional<List<RaftPeer>> readAll(JsonObject response) {
+  static Optional<List<RaftPeer>> parseAll(JsonObject response) {
     return Json.object(response, "data")
         .flatMap(data -> Json.object(data, "config"))
         .filter(config -> config.get("servers") instanceof JsonArray)
-        .map(config -> Json.objects(config, "servers").stream().map(RaftPeer::read).toList());
+        .map(config -> Json.objects(config, "servers").stream().map(RaftPeer::parse).toList());
   }
 
-  private static RaftPeer read(JsonObject server) {
+  private static RaftPeer parse(JsonObject server) {
     return new RaftPeer(
         Json.printableText(server, "node_id").orElse(""),
         Json.printableText(server, "address").orElse(""),

@@ -50,10 +50,10 @@ final class RestoreBody extends AbstractHttpEntity {
 
   private int read(byte[] buffer) throws IOException {
     try {
-      long left = sizeBytes - sentBytes.get();
-      int count = snapshot.read(buffer, 0, (int) Math.min(buffer.length, left));
+      long remainingBytes = sizeBytes - sentBytes.get();
+      int count = snapshot.read(buffer, 0, (int) Math.min(buffer.length, remainingBytes));
       if (count < 0) {
-        throw new IOException("The snapshot ended " + left + " bytes too early");
+        throw new IOException("The snapshot ended " + remainingBytes + " bytes too early");
       }
       return count;
     } catch (IOException failure) {

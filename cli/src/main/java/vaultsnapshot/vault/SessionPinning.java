@@ -18,11 +18,11 @@ public final class SessionPinning {
    * ActiveNodePin}.
    */
   public static VaultSession pinned(VaultSession session) {
-    return pinnedTo(session, Optional.of(new ActiveNodePin()));
+    return withPin(session, Optional.of(new ActiveNodePin()));
   }
 
   public static VaultSession unpinned(VaultSession session) {
-    return pinnedTo(session, Optional.empty());
+    return withPin(session, Optional.empty());
   }
 
   public static boolean isPinned(VaultSession session) {
@@ -40,20 +40,20 @@ public final class SessionPinning {
     }
     // Leave the response unread during the recursive call. It occupies its connection, which forces
     // the next request to use another connection.
-    try (OpenResponse unread =
+    try (OpenResponse unreadResponse =
         session
             .vault()
             .sender()
             .send(
                 session.node().address(),
                 VaultRequest.of(VaultOperation.SEAL_STATUS),
-                open -> open)) {
+                response -> response)) {
       openConnections(session, count - 1);
-      unread.read();
+      unreadResponse.readAndClose();
     }
   }
 
-  private static VaultSession pinnedTo(VaultSession session, Optional<ActiveNodePin> pin) {
+  private static VaultSession withPin(VaultSession session, Optional<ActiveNodePin> pin) {
     return new VaultSession(session.vault().pinnedTo(pin), session.node(), session.token());
   }
 }

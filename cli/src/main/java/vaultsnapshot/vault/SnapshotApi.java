@@ -18,12 +18,12 @@ public record SnapshotApi(VaultSession session) {
   /**
    * Downloads a snapshot to {@code out}, and verifies it on the way.
    *
-   * @param onBytes the callback that receives the number of bytes downloaded so far
+   * @param onProgress the callback that receives the number of bytes downloaded so far
    */
-  public VerifiedSnapshot downloadTo(OutputStream out, LongConsumer onBytes)
+  public VerifiedSnapshot downloadTo(OutputStream out, LongConsumer onProgress)
       throws IOException, InterruptedException {
     return download(
-        onBytes, archive -> ArchiveVerifier.verify(new CopyingInputStream(archive, out)));
+        onProgress, archive -> ArchiveVerifier.verify(new CopyingInputStream(archive, out)));
   }
 
   /** Reads and verifies an archive. */
@@ -33,10 +33,10 @@ public record SnapshotApi(VaultSession session) {
   }
 
   /** Downloads a snapshot, and passes it to {@code reader}. Aborts at the session's deadline. */
-  public <T> T download(LongConsumer onBytes, Reader<T> reader)
+  public <T> T download(LongConsumer onProgress, Reader<T> reader)
       throws IOException, InterruptedException {
-    try (SnapshotDownload download = session.download()) {
-      InputStream archive = new ProgressInputStream(download, onBytes);
+    try (SnapshotDownload download = session.startDownload()) {
+      InputStream archive = new ProgressInputStream(download, onProgress);
       return BoundedCall.run(
           () -> reader.read(archive), session.vault().sender().deadline(), download::abort);
     } catch (DamagedArchiveException damaged) {

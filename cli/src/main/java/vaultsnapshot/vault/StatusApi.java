@@ -34,14 +34,14 @@ public record StatusApi(VaultSession session) {
     if (isRefused(response)) {
       return Optional.empty();
     }
-    JsonObject all =
+    JsonObject requestsJson =
         response
             .requireSuccess()
             .json()
             .orElseThrow(() -> response.missingContentError("JSON object"));
     Map<String, String> requests = new HashMap<>();
-    for (String id : all.keySet()) {
-      JsonObject request = Json.objectOrEmpty(all, id);
+    for (String id : requestsJson.keySet()) {
+      JsonObject request = Json.objectOrEmpty(requestsJson, id);
       requests.put(
           id,
           Json.text(request, "request_method").orElse("")

@@ -61,17 +61,18 @@ public record SystemApi(RequestSender sender) {
    * speed. The request reads the seal status, and its body is random text, which the server
    * discards without logging it.
    *
-   * @param bytes the approximate size of the body, or 0 for no body. Go's HTTP server reads at most
-   *     256 KiB of an unused body before it responds
+   * @param bodyBytes the approximate size of the body, or 0 for no body. Go's HTTP server reads at
+   *     most 256 KiB of an unused body before it responds
    */
-  public void sendSpeedProbe(URI node, int bytes) throws VaultException, InterruptedException {
+  public void sendSpeedProbe(URI node, int bodyBytes) throws VaultException, InterruptedException {
     VaultRequest request = VaultRequest.of(VaultOperation.SEAL_STATUS);
-    if (bytes > 0) {
+    if (bodyBytes > 0) {
       // Use random bytes, so that the body is as incompressible as a snapshot. A VPN could compress
       // a repeating pattern, and the connection would seem faster than it is.
-      byte[] random = new byte[bytes * 3 / 4];
-      ThreadLocalRandom.current().nextBytes(random);
-      request = request.withBody(Json.of("padding", Base64.getEncoder().encodeToString(random)));
+      byte[] randomBytes = new byte[bodyBytes * 3 / 4];
+      ThreadLocalRandom.current().nextBytes(randomBytes);
+      request =
+          request.withBody(Json.of("padding", Base64.getEncoder().encodeToString(randomBytes)));
     }
     sender.sendForJson(node, request);
   }
@@ -109,19 +110,23 @@ public record SystemApi(RequestSender sender) {
    */
   public void join(URI newNode, URI leader) throws IOException, InterruptedException {
     VaultSettings settings = sender.settings();
-    Optional<Secret> key = settings.clientCertificate().map(client -> Pem.encode(client.key()));
+    Optional<Secret> key =
+        settings.clientCertificate().map(clientCertificate -> Pem.encode(clientCertificate.key()));
     JsonObject body =
         Json.of(
             "leader_api_addr", leader.toString(),
-            "leader_ca_cert", encode(settings.caCertificates()),
+            "leader_ca_cert", toPem(settings.caCertificates()),
             "leader_tls_servername", settings.tlsServerName(),
-            "leader_client_cert", settings.clientCertificate().flatMap(own -> encode(own.chain())),
+            "leader_client_cert",
+                settings
+                    .clientCertificate()
+                    .flatMap(clientCertificate -> toPem(clientCertificate.chain())),
             "leader_client_key", key.map(Secret::value));
     Secret[] secrets = key.stream().toArray(Secret[]::new);
     sender.sendChange(newNode, VaultRequest.of(VaultOperation.JOIN).withBody(body, secrets));
   }
 
-  private static Optional<String> encode(List<X509Certificate> certificates) {
+  private static Optional<String> toPem(List<X509Certificate> certificates) {
     return certificates.stream().map(Pem::encode).reduce(String::concat);
   }
 

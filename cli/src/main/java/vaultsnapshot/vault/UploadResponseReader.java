@@ -14,7 +14,7 @@ import vaultsnapshot.core.vault.http.VaultResponse;
  */
 final class UploadResponseReader implements RequestSender.Reader<VaultResponse> {
   /** Only an active node restores, and it reads the whole snapshot into a temporary file first. */
-  private static final Pattern BEFORE_ANY_CHANGE =
+  private static final Pattern ERROR_BEFORE_ANY_CHANGE =
       Pattern.compile(
           "local node not active|failed to (read snapshot file|decompress snapshot|\\w+ temp snapshot|read request body)");
 
@@ -22,11 +22,11 @@ final class UploadResponseReader implements RequestSender.Reader<VaultResponse> 
   private volatile boolean isRefusal;
 
   @Override
-  public VaultResponse read(OpenResponse open) throws IOException {
+  public VaultResponse read(OpenResponse openResponse) throws IOException {
     // Note the status first, because reading a gateway's own 403 throws.
-    isRefusal = VaultException.isClientError(open.status());
-    VaultResponse response = open.read();
-    if (response.hasErrorList() && BEFORE_ANY_CHANGE.matcher(response.body()).find()) {
+    isRefusal = VaultException.isClientError(openResponse.status());
+    VaultResponse response = openResponse.readAndClose();
+    if (response.hasErrorList() && ERROR_BEFORE_ANY_CHANGE.matcher(response.body()).find()) {
       isRefusal = true;
     }
     return response;

@@ -32,7 +32,7 @@ import vaultsnapshot.core.text.TextDecoder;
  * VAULT_CACERT}. Use the results only if {@code environment.problems()} is empty.
  */
 public final class VaultVariables {
-  private static final String NO_TOKEN = "none";
+  private static final String PLACEHOLDER_TOKEN = "none";
 
   /** For each PEM value of a secret, its variables in the order of precedence of Vault's client. */
   private static final List<Map.Entry<String, List<String>>> PEM_VARIABLES =
@@ -53,7 +53,7 @@ public final class VaultVariables {
           "VAULT_HTTP_PROXY");
 
   /** The other variables that affect how {@code vault} and {@code bao} connect. */
-  private static final List<String> IGNORED =
+  private static final List<String> IGNORED_VARIABLES =
       List.of(
           "VAULT_SKIP_VERIFY",
           "SSL_CERT_FILE",
@@ -73,24 +73,24 @@ public final class VaultVariables {
    * variables.
    */
   public static Environment withBaoVariables(Map<String, String> variables) {
-    Map<String, String> all = new HashMap<>(variables);
-    Map<String, String> replaced = new HashMap<>();
+    Map<String, String> mergedVariables = new HashMap<>(variables);
+    Map<String, String> baoNamesByVaultName = new HashMap<>();
     variables.forEach((bao, value) -> {
       String vault = bao.replaceFirst("^BAO_", "VAULT_");
       if (variables.getOrDefault(vault, "").isBlank() && !value.isBlank()) {
-        all.put(vault, value);
-        replaced.put(vault, bao);
+        mergedVariables.put(vault, value);
+        baoNamesByVaultName.put(vault, bao);
       }
     });
-    return new Environment(all, new InputProblems(replaced));
+    return new Environment(mergedVariables, new InputProblems(baoNamesByVaultName));
   }
 
   /** Returns an error message if {@code VAULT_ADDR} and {@code BAO_ADDR} disagree. */
-  public static Optional<String> findConflict(Environment environment) {
+  public static Optional<String> addressConflictMessage(Environment environment) {
     String vault = environment.text("VAULT_ADDR").orElse("");
     return environment
         .text("BAO_ADDR")
-        .filter(bao -> !addresses(bao).equals(addresses(vault)))
+        .filter(bao -> !parseAddresses(bao).equals(parseAddresses(vault)))
         .map(bao ->
             "VAULT_ADDR and BAO_ADDR are different: %s and %s. Unset the variable that points to the wrong cluster."
                 .formatted(withoutSecrets(vault), withoutSecrets(bao)));
@@ -100,7 +100,7 @@ public final class VaultVariables {
    * Returns a warning that names each pair of {@code VAULT_} and {@code BAO_} variables that the
    * CLI reads, and whose values differ.
    */
-  public static Optional<String> describeDifferences(Environment environment) {
+  public static Optional<String> baoDifferencesWarning(Environment environment) {
     String pairs =
         Stream.concat(
                 PLAIN_VARIABLES.stream(),
@@ -119,18 +119,18 @@ public final class VaultVariables {
    * Returns whether {@code bao} would use another namespace than the CLI. An explicit {@code root}
    * doesn't count, because printed commands and saved revert files override the shell with it.
    */
-  public static boolean hasTwoNamespaces(Environment environment) {
+  public static boolean hasNamespaceConflict(Environment environment) {
     return differsFromBao(environment, "VAULT_NAMESPACE")
         && !environment.text("VAULT_NAMESPACE").equals(Optional.of("root"));
   }
 
   private static boolean differsFromBao(Environment environment, String name) {
-    String own = environment.text(name).orElse("");
-    String bao = environment.text(baoName(name)).orElse(own);
+    String vaultValue = environment.text(name).orElse("");
+    String bao = environment.text(baoName(name)).orElse(vaultValue);
     return switch (name) {
-      case "VAULT_ADDR" -> findConflict(environment).isPresent();
-      case "VAULT_NAMESPACE" -> !namespacePath(own).equals(namespacePath(bao));
-      default -> !own.equals(bao);
+      case "VAULT_ADDR" -> addressConflictMessage(environment).isPresent();
+      case "VAULT_NAMESPACE" -> !namespacePath(vaultValue).equals(namespacePath(bao));
+      default -> !vaultValue.equals(bao);
     };
   }
 
@@ -140,11 +140,13 @@ public final class VaultVariables {
 
   private static String withoutSecrets(String address) {
     // Drop everything up to an @, because it can contain a password.
-    String rest = address.replaceAll(".*@", "");
-    return SecretLookalikes.mayBeSecret(rest) ? SecretLookalikes.quote(rest) : rest;
+    String strippedAddress = address.replaceAll(".*@", "");
+    return SecretLookalikes.mayBeSecret(strippedAddress)
+        ? SecretLookalikes.quote(strippedAddress)
+        : strippedAddress;
   }
 
-  private static List<URI> addresses(String text) {
+  private static List<URI> parseAddresses(String text) {
     return VaultAddressParser.read(
         new Environment(Map.of("VAULT_ADDR", text), new InputProblems()));
   }
@@ -152,11 +154,11 @@ public final class VaultVariables {
   /** Reads the connection settings and the token. */
   public static ClusterSecret read(Environment environment) {
     String token = token(environment);
-    return read(environment, token.isEmpty() ? NO_TOKEN : token);
+    return read(environment, token.isEmpty() ? PLACEHOLDER_TOKEN : token);
   }
 
   public static String token(Environment environment) {
-    return environment.required("VAULT_TOKEN", "your token, or run 'vault login'");
+    return environment.textOrReportMissing("VAULT_TOKEN", "your token, or run 'vault login'");
   }
 
   /**
@@ -173,46 +175,49 @@ public final class VaultVariables {
 
   /** Reads the connection settings, without the token. */
   public static VaultSettings settings(Environment environment) {
-    ClusterSecret secret = read(environment, NO_TOKEN);
+    ClusterSecret secret = read(environment, PLACEHOLDER_TOKEN);
     List<URI> addresses = VaultAddressParser.read(environment);
-    return secret.settings(addresses, ProxySettings.readForCli(environment, addresses));
+    return secret.toVaultSettings(addresses, ProxySettings.readForCli(environment, addresses));
   }
 
   private static ClusterSecret read(Environment environment, String token) {
-    Map<String, String> sources = new HashMap<>();
-    List<String> ignored = new ArrayList<>(definedAmong(environment, IGNORED));
+    Map<String, String> variablesByKey = new HashMap<>();
+    List<String> ignored = new ArrayList<>(definedVariables(environment, IGNORED_VARIABLES));
     JsonObject json =
         Json.of(
             "token", token,
             "headers", environment.text("VAULT_HEADERS"),
             "tls_server_name", environment.text("VAULT_TLS_SERVER_NAME"));
     for (Map.Entry<String, List<String>> key : PEM_VARIABLES) {
-      List<String> set = definedAmong(environment, key.getValue());
-      if (!set.isEmpty()) {
-        sources.put(key.getKey(), set.getFirst());
-        readPem(environment, set.getFirst()).ifPresent(pem -> json.addProperty(key.getKey(), pem));
-        ignored.addAll(set.subList(1, set.size()));
+      List<String> definedNames = definedVariables(environment, key.getValue());
+      if (!definedNames.isEmpty()) {
+        variablesByKey.put(key.getKey(), definedNames.getFirst());
+        readPem(environment, definedNames.getFirst())
+            .ifPresent(pem -> json.addProperty(key.getKey(), pem));
+        ignored.addAll(definedNames.subList(1, definedNames.size()));
       }
     }
-    UnaryOperator<String> naming =
+    UnaryOperator<String> displayNameOf =
         key ->
             environment
                 .problems()
-                .nameOf(sources.getOrDefault(key, "VAULT_" + key.toUpperCase(Locale.ROOT)));
-    ClusterSecret secret = ClusterSecret.read(json.toString(), naming, environment.problems());
+                .displayNameOf(
+                    variablesByKey.getOrDefault(key, "VAULT_" + key.toUpperCase(Locale.ROOT)));
+    ClusterSecret secret =
+        ClusterSecret.parse(json.toString(), displayNameOf, environment.problems());
     // An empty file is no error yet, because the JVM's CAs may verify the server.
-    Optional<String> emptyFile =
+    Optional<String> emptyCaFile =
         Json.text(json, "ca_cert")
             .filter(String::isBlank)
             .flatMap(_ -> environment.text("VAULT_CACERT"));
-    return secret.with(
+    return secret.withIgnoredSettings(
         new IgnoredSettings(
             secret.ignoredSettings().skippedCaCertificates(),
-            emptyFile,
-            ignored.stream().map(environment.problems()::nameOf).toList()));
+            emptyCaFile,
+            ignored.stream().map(environment.problems()::displayNameOf).toList()));
   }
 
-  private static List<String> definedAmong(Environment environment, List<String> variables) {
+  private static List<String> definedVariables(Environment environment, List<String> variables) {
     return variables.stream().filter(name -> environment.text(name).isPresent()).toList();
   }
 
@@ -240,8 +245,8 @@ public final class VaultVariables {
     }
   }
 
-  private static Optional<String> readPemDirectory(Environment environment, String folder) {
-    try (Stream<Path> files = Files.walk(Path.of(folder))) {
+  private static Optional<String> readPemDirectory(Environment environment, String directory) {
+    try (Stream<Path> files = Files.walk(Path.of(directory))) {
       return Optional.of(
           files
               .filter(Files::isRegularFile)

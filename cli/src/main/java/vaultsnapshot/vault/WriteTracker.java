@@ -10,33 +10,33 @@ import vaultsnapshot.core.vault.http.VaultException;
  * anything.
  */
 public final class WriteTracker {
-  private static final ThreadLocal<WriteTracker> WATCHING = new ThreadLocal<>();
+  private static final ThreadLocal<WriteTracker> CURRENT_TRACKER = new ThreadLocal<>();
 
-  private boolean anyAccepted;
-  private boolean anyUnknown;
-  private boolean anyInFlight;
-  private boolean anyCasConflict;
+  private boolean hasAcceptedWrite;
+  private boolean hasUnknownOutcome;
+  private boolean mayHaveWriteInFlight;
+  private boolean hasCasConflict;
 
   /**
    * Runs the task, and records the outcome of each {@link DataApi} write or delete on the current
    * thread meanwhile.
    */
-  public void watch(IoRunnable task) throws IOException, InterruptedException {
-    WATCHING.set(this);
+  public void runTracked(IoRunnable task) throws IOException, InterruptedException {
+    CURRENT_TRACKER.set(this);
     try {
       task.run();
     } finally {
-      WATCHING.remove();
+      CURRENT_TRACKER.remove();
     }
   }
 
-  public boolean anyAccepted() {
-    return anyAccepted;
+  public boolean hasAcceptedWrite() {
+    return hasAcceptedWrite;
   }
 
   /** Returns whether a write failed in a way that leaves open whether Vault processed it. */
-  public boolean anyUnknown() {
-    return anyUnknown;
+  public boolean hasUnknownOutcome() {
+    return hasUnknownOutcome;
   }
 
   /**
@@ -44,38 +44,38 @@ public final class WriteTracker {
    * may have blocked only Vault's response, so a read must confirm that nothing changed.
    */
   public boolean wasRefusedByGateway() {
-    return anyUnknown && !anyInFlight;
+    return hasUnknownOutcome && !mayHaveWriteInFlight;
   }
 
   /** Returns whether a write may still be on its way, for example after a gateway's timeout. */
-  public boolean anyInFlight() {
-    return anyInFlight;
+  public boolean mayHaveWriteInFlight() {
+    return mayHaveWriteInFlight;
   }
 
   /** Returns whether check-and-set has refused a write. */
-  public boolean anyCasConflict() {
-    return anyCasConflict;
+  public boolean hasCasConflict() {
+    return hasCasConflict;
   }
 
-  static void addCasConflict() {
-    WriteTracker watching = WATCHING.get();
-    if (watching != null) {
-      watching.anyCasConflict = true;
+  static void recordCasConflict() {
+    WriteTracker tracker = CURRENT_TRACKER.get();
+    if (tracker != null) {
+      tracker.hasCasConflict = true;
     }
   }
 
-  static void addAccepted() {
-    WriteTracker watching = WATCHING.get();
-    if (watching != null) {
-      watching.anyAccepted = true;
+  static void recordAcceptedWrite() {
+    WriteTracker tracker = CURRENT_TRACKER.get();
+    if (tracker != null) {
+      tracker.hasAcceptedWrite = true;
     }
   }
 
-  static void addFailed(VaultException failure) {
-    WriteTracker watching = WATCHING.get();
-    if (watching != null && failure.outcome() == VaultException.Outcome.UNKNOWN) {
-      watching.anyUnknown = true;
-      watching.anyInFlight |= !failure.isClientError();
+  static void recordFailedWrite(VaultException failure) {
+    WriteTracker tracker = CURRENT_TRACKER.get();
+    if (tracker != null && failure.outcome() == VaultException.Outcome.UNKNOWN) {
+      tracker.hasUnknownOutcome = true;
+      tracker.mayHaveWriteInFlight |= !failure.isClientError();
     }
   }
 }

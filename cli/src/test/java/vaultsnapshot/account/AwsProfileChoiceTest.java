@@ -38,9 +38,9 @@ final class AwsProfileChoiceTest {
     first.useOptions(Optional.of("dev"), Optional.of("us-east-2"));
     AwsProfileChoice second = choice("[profile ops]\nregion = eu-west-1\n[profile dev]");
 
-    assertThat(first.region(OPS)).contains("us-east-2");
+    assertThat(first.resolveRegion(OPS)).contains("us-east-2");
     assertThat(first.optionsToSuggest()).isEqualTo(" --profile dev --region us-east-2");
-    assertThat(second.region(OPS)).contains("eu-west-1");
+    assertThat(second.resolveRegion(OPS)).contains("eu-west-1");
     assertThat(second.optionsToSuggest()).isEmpty();
   }
 
@@ -60,7 +60,8 @@ final class AwsProfileChoiceTest {
         List.of(
             aws.session(Optional.of("default"), "eu-west-1"),
             aws.session(Optional.empty(), "us-east-2"))) {
-      assertThat(Assertions.catchThrowable(session::logIn) == null).isEqualTo(exitCode == 0);
+      assertThat(Assertions.catchThrowable(session::requireCredentials) == null)
+          .isEqualTo(exitCode == 0);
     }
     assertThat(Files.readAllLines(runs)).hasSize(1);
   }
@@ -82,7 +83,7 @@ final class AwsProfileChoiceTest {
   void wrongSettingIsNamed(String settings, String message) throws IOException {
     AwsProfileChoice aws = choice("[profile ops]\n" + settings.replace(';', '\n'));
 
-    assertThatThrownBy(() -> aws.session(OPS, "eu-west-1").logIn())
+    assertThatThrownBy(() -> aws.session(OPS, "eu-west-1").requireCredentials())
         .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining(message)
         .hasMessageNotContaining("canary");
@@ -95,7 +96,7 @@ final class AwsProfileChoiceTest {
         .hasMessageContaining("Rename the profile");
     AwsSession renamed =
         choice("[profile my-ops]\n" + KEYS).session(Optional.of("my-ops"), "eu-west-1");
-    assertThat(renamed.logIn().accessKeyId()).isEqualTo("KEYS");
+    assertThat(renamed.requireCredentials().accessKeyId()).isEqualTo("KEYS");
   }
 
   @Test
@@ -117,7 +118,7 @@ final class AwsProfileChoiceTest {
     try (MockWebServer down =
             LoopbackServer.start(Optional.empty(), _ -> LoopbackServer.text(503, ""));
         StsClient sts =
-            session.client(
+            session.buildClient(
                 builder.endpointOverride(down.url("/").uri()), Apache5HttpClient.builder())) {
       assertThatThrownBy(sts::getCallerIdentity).isInstanceOf(StsException.class);
       return down.getRequestCount();

@@ -15,7 +15,7 @@ final class ClockCheckTest {
   void dateMayBeFiveMinutesOutsideASlowRequest(String time, int expected) {
     List<String> warnings = new ArrayList<>();
     new ClockCheck(InstantSource.fixed(Instant.parse("2026-12-17T12:15:00Z")), warnings::add)
-        .compare("Thu, 17 Dec 2026 " + time + " GMT", Instant.parse("2026-12-17T12:00:00Z"));
+        .warnIfSkewed("Thu, 17 Dec 2026 " + time + " GMT", Instant.parse("2026-12-17T12:00:00Z"));
     assertThat(warnings).hasSize(expected);
   }
 }

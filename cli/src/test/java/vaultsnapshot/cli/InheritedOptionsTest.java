@@ -26,7 +26,7 @@ final class InheritedOptionsTest {
     "SHARED_OPTIONS, --region"
   })
   void suggestedCommandInheritsExactlyTheOptionsThatItHas(
-      CommandRenderer.Inherited setting, String option) {
+      CommandRenderer.InheritedSetting setting, String option) {
     assertThat(CommandTree.commands().getSubcommands().values())
         .filteredOn(command -> !EXEMPT.contains(command.getCommandName()))
         .filteredOn(command ->

@@ -54,7 +54,8 @@ record DirectConnection(LocalCluster cluster, VaultClient client, Path temporary
   @Override
   public OpenSnapshot decrypt(SealedSnapshot.Archive fresh) throws IOException {
     String[] shares = cluster.keys().unsealKeys().toArray(String[]::new);
-    return new SealedSnapshot(fresh).unseal(SealKeyUnwrapper.of(OpenableSnapshots.combine(shares)));
+    return new SealedSnapshot(fresh)
+        .unseal(SealKeyUnwrapper.forKey(OpenableSnapshots.combine(shares)));
   }
 
   @Override

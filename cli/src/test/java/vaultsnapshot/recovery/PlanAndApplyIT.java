@@ -122,13 +122,16 @@ final class PlanAndApplyIT {
     Path backup = folder.resolve(team + "-backup.snap");
     PauseRunner pause =
         new PauseRunner(
-            connection, run.pause().orElseThrow(), () -> Files.createFile(backup), listener);
+            connection,
+            run.planPauseOnce().orElseThrow(),
+            () -> Files.createFile(backup),
+            listener);
 
     RunResult result =
         run.conclude(new PlanRunner(run.writePlan(), PollingClock.REAL_TIME, _ -> {}).run(pause));
 
     assertThat(result.status()).isEqualTo(RunResult.Status.COMPLETE);
-    assertThat(result.written())
+    assertThat(result.writtenPaths())
         .extracting(FullPath::text)
         .containsExactlyInAnyOrder("auth/" + team + "/", "kv/" + team);
     assertThat(listener.events).endsWith("ended", "keptBackup", "checking", "checked");

@@ -27,7 +27,7 @@ final class RecordingListener
   }
 
   @Override
-  public PauseListener duringRestore() {
+  public PauseListener restoreListener() {
     return this;
   }
 
@@ -37,22 +37,22 @@ final class RecordingListener
   }
 
   @Override
-  public void foundDamage(List<DamagedRecord> records) {
+  public void onDamageFound(List<DamagedRecord> records) {
     events.add("foundDamage");
   }
 
   @Override
-  public void onEnded(PauseResult result) {
+  public void onRestoreEnded(PauseResult result) {
     events.add("ended");
   }
 
   @Override
-  public void deletedBackup() {
+  public void onBackupDeleted() {
     events.add("deletedBackup");
   }
 
   @Override
-  public void keptBackup(Path backup, PauseResult result) {
+  public void onBackupKept(Path backup, PauseResult result) {
     events.add("keptBackup");
   }
 
@@ -67,7 +67,7 @@ final class RecordingListener
   }
 
   @Override
-  public void stoppedEarly() {
+  public void onStoppedEarly() {
     events.add("stoppedEarly");
   }
 
@@ -90,5 +90,5 @@ final class RecordingListener
   public void onPausedFor(Duration time) {}
 
   @Override
-  public void onCannotEndYet(Optional<Exception> first, IOException reason) {}
+  public void onCannotEndPauseYet(Optional<Exception> first, IOException reason) {}
 }

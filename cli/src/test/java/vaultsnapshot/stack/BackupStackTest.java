@@ -38,8 +38,8 @@ final class BackupStackTest {
 
   @Test
   void backupIsOverdueAfterMaxAgeAndTheTimeout() {
-    assertThat(stack("CREATE_COMPLETE", Map.of()).maxAge()).hasMinutes(3 * 60 + 15);
-    assertThat(stack("CREATE_COMPLETE", Map.of("TimeoutMinutes", "30")).maxAge())
+    assertThat(stack("CREATE_COMPLETE", Map.of()).maxSnapshotAge()).hasMinutes(3 * 60 + 15);
+    assertThat(stack("CREATE_COMPLETE", Map.of("TimeoutMinutes", "30")).maxSnapshotAge())
         .hasMinutes(3 * 60 + 30);
   }
 

@@ -26,12 +26,13 @@ final class StackVersionTest {
     "0.10.0, 0.9.0, Upgrade the CLI to the stack's version"
   })
   void adviceSaysWhichSideToUpgrade(String stack, String command, String remedy) {
-    assertThat(StackVersion.advice(stack, command).orElseThrow()).contains(stack, command, remedy);
+    assertThat(StackVersion.upgradeAdvice(stack, command).orElseThrow())
+        .contains(stack, command, remedy);
   }
 
   @Test
   void sameVersionNeedsNoAdvice() {
-    assertThat(StackVersion.advice("0.3.1", "0.3.1")).isEmpty();
+    assertThat(StackVersion.upgradeAdvice("0.3.1", "0.3.1")).isEmpty();
   }
 
   @ParameterizedTest

@@ -24,7 +24,7 @@ final class HeaderVariablesTest {
     Environment environment =
         VaultVariables.withBaoVariables(Map.of("BAO_ADDR", "https://a", "BAO_HEADERS", headers));
     VaultVariables.settings(environment);
-    assertThat(environment.problems().all())
+    assertThat(environment.problems().messages())
         .singleElement()
         .asString()
         .startsWith("BAO_HEADERS " + problem)

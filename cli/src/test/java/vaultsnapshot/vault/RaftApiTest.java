@@ -42,7 +42,8 @@ final class RaftApiTest {
     JsonObject body = Json.parseObject(FakeVault.body(request)).orElseThrow();
     assertThat(body.get("leader_api_addr").getAsString()).isEqualTo(LEADER.toString());
     assertThat(
-            Pem.certificates("ca", body.get("leader_ca_cert").getAsString(), new InputProblems()))
+            Pem.parseCertificateChain(
+                "ca", body.get("leader_ca_cert").getAsString(), new InputProblems()))
         .containsExactly(SharedCertificates.CA.certificate());
   }
 

@@ -78,7 +78,7 @@ final class RepeatedRequestsTest {
     assertThatThrownBy(
             () -> DataApi.of(SessionPinning.pinned(session), "").write("secret/db", Json.of()))
         .hasMessageContaining("Unseal the node");
-    assertThatThrownBy(() -> SessionPinning.pinned(session).download())
+    assertThatThrownBy(() -> SessionPinning.pinned(session).startDownload())
         .hasMessageContaining("Unseal the node");
 
     assertThat(balancer.requests(DATA)).hasSize(1);

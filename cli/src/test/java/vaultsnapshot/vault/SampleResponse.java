@@ -27,17 +27,17 @@ public enum SampleResponse {
   /** Tells {@link WriteTracker} as {@link DataApi} does, and throws if this is an error. */
   public void receive() throws VaultException {
     if (this == ACCEPTED) {
-      WriteTracker.addAccepted();
+      WriteTracker.recordAcceptedWrite();
       return;
     }
     if (this == OUTDATED) {
-      WriteTracker.addCasConflict();
+      WriteTracker.recordCasConflict();
     }
     VaultRequest request = VaultRequest.of(VaultOperation.DELETE, "/v1/kv/a");
     VaultException failure =
         new VaultResponse(request, URI.create("http://127.0.0.1"), status, Duration.ZERO, "", body)
             .toException();
-    WriteTracker.addFailed(failure);
+    WriteTracker.recordFailedWrite(failure);
     throw failure;
   }
 }

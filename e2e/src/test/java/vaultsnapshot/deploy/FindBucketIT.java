@@ -191,11 +191,12 @@ final class FindBucketIT {
     logIn();
     String setup = "setup --dry-run --cluster-name " + FIRST.name;
 
-    assertThat(cli.run(setup).assertExitCode(0).out()).contains(CommandContext.DRY_RUN);
+    assertThat(cli.run(setup).assertExitCode(0).out()).contains(CommandContext.DRY_RUN_MESSAGE);
     try (GuardedCommands denied = new GuardedCommands(Policies.allBut("cloudformation:*"))) {
       denied.variables.putAll(cli.variables);
       denied.samConfig = cli.samConfig;
-      assertThat(denied.run(setup).assertExitCode(0).out()).contains(CommandContext.DRY_RUN);
+      assertThat(denied.run(setup).assertExitCode(0).out())
+          .contains(CommandContext.DRY_RUN_MESSAGE);
       assertThat(denied.guard.refused()).isNotEmpty();
     }
   }
@@ -408,7 +409,7 @@ final class FindBucketIT {
     assertThat(cli.run("restore newest --dry-run").out())
         .contains("a file in the working directory");
     assertThat(cli.run("restore newest --dry-run --cluster " + FIRST.name).out())
-        .contains(CommandContext.DRY_RUN)
+        .contains(CommandContext.DRY_RUN_MESSAGE)
         .doesNotContain("a file in the working directory");
   }
 

@@ -30,7 +30,7 @@ final class LostRegion {
     this.newCluster = newCluster;
     saved = lost.saveProject();
     samConfig = saved.resolve("samconfig.toml");
-    SamEnvironment.read(samConfig).withParameter("RetentionDays", RETENTION).write();
+    SamEnvironment.read(samConfig).withParameter("RetentionDays", RETENTION).writeFile();
     newCluster.ca().writePem(saved.resolve("vault-ca.pem"));
     Files.writeString(saved.resolve("token"), newCluster.keys().rootToken());
     Files.write(saved.resolve("old-keys"), lost.keys().quorum());
@@ -57,7 +57,7 @@ final class LostRegion {
         SamEnvironment.read(samConfig)
             .forEnvironment("recovery")
             .withParameter("RetentionDays", RETENTION)
-            .text();
+            .fileText();
     Files.writeString(samConfig, text.replaceAll("(?ms)^\\[default\\..*?(?=^\\[)", ""));
   }
 

@@ -16,22 +16,22 @@ import org.jspecify.annotations.Nullable;
  * add some.
  */
 public final class ArchiveReader implements ArchiveContent {
-  static final String META = "meta.json";
-  static final String STATE = "state.bin";
-  static final String SUMS = "SHA256SUMS";
+  static final String META_FILE = "meta.json";
+  static final String STATE_FILE = "state.bin";
+  static final String SUMS_FILE = "SHA256SUMS";
 
   /** The archive member that contains SHA256SUMS, encrypted with the cluster's seal. */
-  static final String SEALED_SUMS = "SHA256SUMS.sealed";
+  static final String SEALED_SUMS_FILE = "SHA256SUMS.sealed";
 
-  private final GzipContent content;
-  private final TarReader members;
+  private final GzipContent gzipContent;
+  private final TarReader tarReader;
   private final String metaJson;
   private final SnapshotMeta meta;
   private final Instant time;
-  private final MemberContent state;
+  private final MemberContent stateContent;
   private final SealLayout sealLayout = new SealLayout();
   private Closeable ownedStream = () -> {};
-  private long entries;
+  private long entryCount;
   private LongLivedSize longLivedSize = new LongLivedSize(0, 0);
   private byte @Nullable [] sums;
   private byte @Nullable [] sealedSums;
@@ -42,7 +42,7 @@ public final class ArchiveReader implements ArchiveContent {
    */
   public ArchiveReader(InputStream archive) throws IOException {
     this(new CompressedBytes(archive, (_, _) -> {}));
-    state.skipHash();
+    stateContent.disableHashing();
   }
 
   /** Opens an archive without verifying checksums. Closing the reader closes the stream. */
@@ -61,17 +61,17 @@ public final class ArchiveReader implements ArchiveContent {
    * Opens an archive and reads its {@code meta.json}. The members are hashed while they are read,
    * so that {@link ArchiveVerifier#verifyEnd} can check them.
    */
-  ArchiveReader(CompressedBytes compressed) throws IOException {
-    content = GzipContent.open(compressed);
-    members = new TarReader(content);
-    metaJson = new String(members.readSmall(META), StandardCharsets.UTF_8);
+  ArchiveReader(CompressedBytes compressedBytes) throws IOException {
+    gzipContent = GzipContent.open(compressedBytes);
+    tarReader = new TarReader(gzipContent);
+    metaJson = new String(tarReader.readSmallMember(META_FILE), StandardCharsets.UTF_8);
     meta = SnapshotMeta.parse(metaJson);
-    time = members.time();
-    state = members.open(STATE);
-    if (state.sizeBytes() != meta.stateSizeBytes()) {
+    time = tarReader.lastMemberTime();
+    stateContent = tarReader.open(STATE_FILE);
+    if (stateContent.sizeBytes() != meta.stateSizeBytes()) {
       throw new DamagedArchiveException(
           "state.bin has %d bytes, but meta.json says %d"
-              .formatted(state.sizeBytes(), meta.stateSizeBytes()));
+              .formatted(stateContent.sizeBytes(), meta.stateSizeBytes()));
     }
   }
 
@@ -92,7 +92,7 @@ public final class ArchiveReader implements ArchiveContent {
   @Override
   public Optional<byte[]> readEntry() throws IOException {
     int length = EntryLimit.requireWithinLimit(readNextEntryLength());
-    return length == 0 ? Optional.empty() : Optional.of(state.read(length));
+    return length == 0 ? Optional.empty() : Optional.of(stateContent.read(length));
   }
 
   /**
@@ -100,34 +100,34 @@ public final class ArchiveReader implements ArchiveContent {
    * first entry. The caller closes the hash.
    */
   void hashStateWith(StreamHash hash) {
-    state.hashWith(hash);
+    stateContent.hashWith(hash);
   }
 
   /**
    * Passes the remaining entries to {@code onEntry}, and returns the total number of entries in
    * {@code state.bin}.
    *
-   * @param shownBytes the maximum number of bytes that {@code onEntry} receives from the start of
+   * @param maxHeadBytes the maximum number of bytes that {@code onEntry} receives from the start of
    *     each entry
    */
-  long scanEntries(int shownBytes, EntryHead.Receiver onEntry) throws IOException {
-    EntryHead entry = new EntryHead(shownBytes);
+  long scanEntries(int maxHeadBytes, EntryHead.Receiver onEntry) throws IOException {
+    EntryHead entry = new EntryHead(maxHeadBytes);
     long longLivedEntries = 0;
     long longLivedBytes = 0;
-    while (state.remaining() > 0) {
-      long offset = state.sizeBytes() - state.remaining();
+    while (stateContent.remaining() > 0) {
+      long offset = stateContent.sizeBytes() - stateContent.remaining();
       long length = readNextEntryLength();
-      int shown = entry.read(state, length);
+      int headBytes = entry.read(stateContent, length);
       if (!entry.isShortLived()) {
         longLivedEntries++;
         longLivedBytes += length;
       }
       sealLayout.add(entry);
       onEntry.accept(entry, offset, length);
-      state.skip(length - shown);
+      stateContent.skip(length - headBytes);
     }
     longLivedSize = new LongLivedSize(longLivedEntries, longLivedBytes);
-    return entries;
+    return entryCount;
   }
 
   /** Returns the size of the snapshot's long-lived data. Call {@link #scanEntries} first. */
@@ -143,8 +143,8 @@ public final class ArchiveReader implements ArchiveContent {
   @Override
   public byte[] readSums() throws IOException {
     if (sums == null) {
-      members.finishMember(state, STATE);
-      sums = members.readSmall(SUMS);
+      tarReader.finishMember(stateContent, STATE_FILE);
+      sums = tarReader.readSmallMember(SUMS_FILE);
     }
     return sums;
   }
@@ -152,46 +152,46 @@ public final class ArchiveReader implements ArchiveContent {
   @Override
   public byte[] readSealedSums() throws IOException {
     if (sealedSums == null) {
-      sealedSums = members.readSmall(SEALED_SUMS);
+      sealedSums = tarReader.readSmallMember(SEALED_SUMS_FILE);
     }
     return sealedSums;
   }
 
   /** Reads the tar archive to its end, and returns the reader, which has all members' hashes. */
-  TarReader finishMembers() throws IOException {
-    members.finish();
-    return members;
+  TarReader finishTar() throws IOException {
+    tarReader.finish();
+    return tarReader;
   }
 
   /** Checks the gzip trailer, and that nothing follows it. */
-  void finish() throws IOException {
-    content.finish();
+  void finishGzip() throws IOException {
+    gzipContent.finish();
   }
 
   /** Returns the length of the next entry, or 0 at the end of {@code state.bin}. */
   private long readNextEntryLength() throws IOException {
-    if (state.remaining() == 0) {
+    if (stateContent.remaining() == 0) {
       return 0;
     }
-    long length = readLength();
-    if (length < 1 || length > state.remaining()) {
+    long length = readVarint();
+    if (length < 1 || length > stateContent.remaining()) {
       throw new DamagedArchiveException(
           "its Vault data is corrupt (entry %d of state.bin has an invalid length: %s bytes, with %d bytes left)"
-              .formatted(entries, Long.toUnsignedString(length), state.remaining()));
+              .formatted(entryCount, Long.toUnsignedString(length), stateContent.remaining()));
     }
-    entries++;
+    entryCount++;
     return length;
   }
 
   /**
    * Reads a varint: 7 bits per byte, lowest first, with the high bit set if another byte follows.
    */
-  private long readLength() throws IOException {
+  private long readVarint() throws IOException {
     long length = 0;
-    for (int shift = 0; shift < Long.SIZE && state.remaining() > 0; shift += 7) {
-      int next = state.read();
-      length |= (long) (next & 0x7f) << shift;
-      if (next < 0x80) {
+    for (int shift = 0; shift < Long.SIZE && stateContent.remaining() > 0; shift += 7) {
+      int nextByte = stateContent.read();
+      length |= (long) (nextByte & 0x7f) << shift;
+      if (nextByte < 0x80) {
         return length;
       }
     }
@@ -201,7 +201,7 @@ public final class ArchiveReader implements ArchiveContent {
 
   @Override
   public void close() throws IOException {
-    content.close();
+    gzipContent.close();
     ownedStream.close();
   }
 }

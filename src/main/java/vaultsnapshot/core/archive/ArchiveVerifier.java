@@ -18,7 +18,7 @@ import vaultsnapshot.core.stream.Crc32c;
  * not stop the backups. A backup lists them in its receipt, and logs a warning.
  */
 public final class ArchiveVerifier {
-  private static final int MAX_UNKNOWN_CONTENT = 20;
+  private static final int MAX_UNKNOWN_DESCRIPTIONS = 20;
 
   /**
    * The most bytes of each storage entry that a callback receives, so that memory use stays
@@ -34,7 +34,7 @@ public final class ArchiveVerifier {
    * @throws DamagedArchiveException if the archive is damaged
    */
   public static VerifiedSnapshot verify(InputStream archive) throws IOException {
-    return verify(archive, Cores.ONE, LongLivedSize.START_BYTES, (_, _, _) -> {}, _ -> {});
+    return verify(archive, Cores.ONE, LongLivedSize.REQUIRED_HEAD_BYTES, (_, _, _) -> {}, _ -> {});
   }
 
   /**
@@ -57,16 +57,17 @@ public final class ArchiveVerifier {
 
   /**
    * Verifies an archive, and passes the stored root key, the stored recovery key and the sealed
-   * checksums to {@code seal}.
+   * checksums to {@code sealCollector}.
    */
   public static VerifiedSnapshot verify(
-      InputStream archive, Cores cores, SealFingerprint.Collector seal) throws IOException {
+      InputStream archive, Cores cores, SealFingerprint.Collector sealCollector)
+      throws IOException {
     return verify(
         archive,
         cores,
         ENTRY_HEAD_BYTES,
-        (entry, _, _) -> seal.addEntry(entry),
-        seal::addSealedSums);
+        (entry, _, _) -> sealCollector.addEntry(entry),
+        sealCollector::addSealedSums);
   }
 
   private static VerifiedSnapshot verify(
@@ -79,40 +80,43 @@ public final class ArchiveVerifier {
     Crc32c crc32c = new Crc32c();
     try (StreamHash archiveHash = new StreamHash(cores);
         StreamHash stateHash = new StreamHash(cores)) {
-      CompressedBytes compressed =
+      CompressedBytes compressedBytes =
           new CompressedBytes(
               archive,
               (bytes, length) -> {
                 archiveHash.add(bytes, 0, length);
                 crc32c.update(bytes, length);
               });
-      try (ArchiveReader reader = new ArchiveReader(compressed)) {
+      try (ArchiveReader reader = new ArchiveReader(compressedBytes)) {
         reader.hashStateWith(stateHash);
-        long entries = reader.scanEntries(entryHeadBytes, onEntry);
-        List<String> unknown = verifyEnd(reader, onSealedSums);
+        long entryCount = reader.scanEntries(entryHeadBytes, onEntry);
+        List<String> unknownContent = verifyEnd(reader, onSealedSums);
         return new VerifiedSnapshot(
-            compressed.sizeBytes(),
+            compressedBytes.bytesRead(),
             archiveHash.finish(),
             crc32c.base64(),
             reader.meta(),
-            entries,
+            entryCount,
             reader.longLivedSize(),
-            unknown);
+            unknownContent);
       }
     }
   }
 
   /**
-   * Verifies an archive on several cores, and copies its {@code state.bin} to {@code state}.
+   * Verifies an archive on several cores, and copies its {@code state.bin} to {@code stateOutput}.
    * Returns descriptions of any unrecognized content.
    *
    * @param reader a new reader from {@link ArchiveReader#openForUnpacking}
    * @param entryHeadBytes the most bytes that {@code onEntry} receives from the start of each entry
    */
   public static List<String> unpack(
-      ArchiveReader reader, OutputStream state, int entryHeadBytes, EntryHead.Receiver onEntry)
+      ArchiveReader reader,
+      OutputStream stateOutput,
+      int entryHeadBytes,
+      EntryHead.Receiver onEntry)
       throws IOException {
-    try (StreamHash hash = new StreamHash(Cores.SEVERAL, state)) {
+    try (StreamHash hash = new StreamHash(Cores.SEVERAL, stateOutput)) {
       reader.hashStateWith(hash);
       reader.scanEntries(entryHeadBytes, onEntry);
       return verifyEnd(reader, _ -> {});
@@ -134,15 +138,15 @@ public final class ArchiveVerifier {
       throw DamagedArchiveException.truncated(
           "SHA256SUMS.sealed is empty, because the server couldn't encrypt the checksums. Its log says why");
     }
-    TarReader members = reader.finishMembers();
-    List<String> unknown =
+    TarReader tarReader = reader.finishTar();
+    List<String> unknownContent =
         new ArrayList<>(reader.sealLayout().describeIfUnsupported().stream().toList());
-    unknown.addAll(members.unknownMembers());
-    unknown.addAll(Sha256Sums.verify(sums, members.sha256ByMember()));
-    reader.finish();
+    unknownContent.addAll(tarReader.describeUnknownMembers());
+    unknownContent.addAll(Sha256Sums.verify(sums, tarReader.sha256ByMember()));
+    reader.finishGzip();
     if (reader.meta().version() != SnapshotMeta.KNOWN_VERSION) {
-      unknown.add("meta.json Version " + reader.meta().version());
+      unknownContent.add("meta.json Version " + reader.meta().version());
     }
-    return unknown.stream().limit(MAX_UNKNOWN_CONTENT).toList();
+    return unknownContent.stream().limit(MAX_UNKNOWN_DESCRIPTIONS).toList();
   }
 }

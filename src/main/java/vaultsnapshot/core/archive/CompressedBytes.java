@@ -11,8 +11,8 @@ final class CompressedBytes {
   private final Receiver onBytes;
   private int position;
   private int limit;
-  private long sizeBytes;
-  private String part = "the gzip header";
+  private long bytesRead;
+  private String currentPart = "the gzip header";
 
   /** Receives each chunk of compressed bytes as it is read from the stream. */
   @FunctionalInterface
@@ -27,16 +27,16 @@ final class CompressedBytes {
 
   /** Names the part of the archive that is read next, for error messages. */
   void setPart(String newPart) {
-    part = newPart;
+    currentPart = newPart;
   }
 
-  String part() {
-    return part;
+  String currentPart() {
+    return currentPart;
   }
 
   /** Returns the next byte, or -1 at the end of the stream. */
   int read() throws IOException {
-    if (!hasMore()) {
+    if (!tryBufferNextByte()) {
       return -1;
     }
     return buffer[position++] & 0xff;
@@ -50,7 +50,7 @@ final class CompressedBytes {
   int readRequired() throws IOException {
     int value = read();
     if (value < 0) {
-      throw endedEarly();
+      throw truncationError();
     }
     return value;
   }
@@ -60,8 +60,8 @@ final class CompressedBytes {
    * first if it is empty.
    */
   void feed(Inflater inflater) throws IOException {
-    if (!hasMore()) {
-      throw endedEarly();
+    if (!tryBufferNextByte()) {
+      throw truncationError();
     }
     inflater.setInput(buffer, position, limit - position);
     position = limit;
@@ -73,22 +73,22 @@ final class CompressedBytes {
   }
 
   /** Returns the number of bytes read from the stream so far, including those still buffered. */
-  long sizeBytes() {
-    return sizeBytes;
+  long bytesRead() {
+    return bytesRead;
   }
 
   /** Returns the offset in the archive of the byte that {@link #read} returns next. */
-  long usedBytes() {
-    return sizeBytes - (limit - position);
+  long nextOffset() {
+    return bytesRead - (limit - position);
   }
 
-  private DamagedArchiveException endedEarly() {
+  private DamagedArchiveException truncationError() {
     return DamagedArchiveException.truncated(
         "the archive ended early, after %d bytes, in %s. It was truncated by the server, in transit, or while being copied"
-            .formatted(sizeBytes, part));
+            .formatted(bytesRead, currentPart));
   }
 
-  private boolean hasMore() throws IOException {
+  private boolean tryBufferNextByte() throws IOException {
     if (position < limit) {
       return true;
     }
@@ -96,7 +96,7 @@ final class CompressedBytes {
     // Fill the whole buffer. A single read returns only one TLS record, and such small chunks would
     // cost a backup 5% more CPU time.
     limit = in.readNBytes(buffer, 0, buffer.length);
-    sizeBytes += limit;
+    bytesRead += limit;
     onBytes.accept(buffer, limit);
     return limit > 0;
   }

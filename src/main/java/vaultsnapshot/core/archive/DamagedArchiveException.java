@@ -5,7 +5,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 
 /** The snapshot archive is incomplete or damaged. The message never quotes its content. */
 public final class DamagedArchiveException extends ExplainedException {
-  public static final String PREFIX = "Snapshot is damaged: ";
+  public static final String MESSAGE_PREFIX = "Snapshot is damaged: ";
 
   /**
    * The hint that is added when a download from Vault is truncated. A cluster that loses its
@@ -15,7 +15,7 @@ public final class DamagedArchiveException extends ExplainedException {
       "Vault cuts snapshots short when its auto-unseal service is unavailable. If you use auto-unseal, check that Vault can use its KMS key, or its transit server and token";
 
   private final String problem;
-  private final boolean brokeOff;
+  private final boolean isTruncated;
   private long intactArchiveBytes;
 
   /** Creates a retryable exception, for damage that a new download might not have. */
@@ -23,16 +23,16 @@ public final class DamagedArchiveException extends ExplainedException {
     this(problem, "", false);
   }
 
-  private DamagedArchiveException(String problem, String advice, boolean brokeOff) {
-    super(PREFIX + problem + advice, true, null);
+  private DamagedArchiveException(String problem, String advice, boolean isTruncated) {
+    super(MESSAGE_PREFIX + problem + advice, true, null);
     this.problem = problem;
-    this.brokeOff = brokeOff;
+    this.isTruncated = isTruncated;
   }
 
   private DamagedArchiveException(String message, boolean canRetry) {
     super(message, canRetry, null);
     this.problem = message;
-    this.brokeOff = false;
+    this.isTruncated = false;
   }
 
   /**
@@ -58,8 +58,8 @@ public final class DamagedArchiveException extends ExplainedException {
    *
    * @param text the description of the damage, followed by advice for the user
    */
-  public static DamagedArchiveException withDamagedRecords(String text) {
-    return new DamagedArchiveException(PREFIX + text, false);
+  public static DamagedArchiveException forDamagedRecords(String text) {
+    return new DamagedArchiveException(MESSAGE_PREFIX + text, false);
   }
 
   /** Returns the exception for a truncated archive. */
@@ -70,14 +70,14 @@ public final class DamagedArchiveException extends ExplainedException {
   /**
    * Returns the exception for an intact archive that is followed by extra bytes.
    *
-   * @param end the size of the intact archive, in bytes
+   * @param intactBytes the size of the intact archive, in bytes
    */
-  static DamagedArchiveException withTrailingBytes(long end) {
+  static DamagedArchiveException forTrailingBytes(long intactBytes) {
     DamagedArchiveException failure =
         new DamagedArchiveException(
             "it has trailing data, such as output from another program. Its first %1$d bytes are a complete snapshot, which you can extract with 'head -c %1$d'"
-                .formatted(end));
-    failure.intactArchiveBytes = end;
+                .formatted(intactBytes));
+    failure.intactArchiveBytes = intactBytes;
     return failure;
   }
 
@@ -94,12 +94,12 @@ public final class DamagedArchiveException extends ExplainedException {
    * auto-unseal.
    */
   public DamagedArchiveException withDownloadHint() {
-    return brokeOff ? new DamagedArchiveException(problem + ". " + SEAL_HINT) : this;
+    return isTruncated ? new DamagedArchiveException(problem + ". " + SEAL_HINT) : this;
   }
 
   /** Adds advice to the message if the archive is truncated. */
   public DamagedArchiveException withAdviceIfTruncated(String advice) {
-    return brokeOff ? new DamagedArchiveException(problem, ". " + advice, true) : this;
+    return isTruncated ? new DamagedArchiveException(problem, ". " + advice, true) : this;
   }
 
   /**

@@ -31,10 +31,10 @@ public final class EntryHead {
   /**
    * Reads as much of the next entry as fits in the buffer, and returns the number of bytes read.
    */
-  int read(MemberContent state, long sizeBytes) throws IOException {
+  int read(MemberContent stateContent, long sizeBytes) throws IOException {
     limit = (int) Math.min(sizeBytes, bytes.length);
-    state.read(bytes, limit);
-    keyEnd = fieldEnd(0);
+    stateContent.read(bytes, limit);
+    keyEnd = enterField(0);
     keyStart = position;
     return limit;
   }
@@ -53,7 +53,7 @@ public final class EntryHead {
   }
 
   byte[] value() {
-    int end = fieldEnd(keyEnd);
+    int end = enterField(keyEnd);
     return Arrays.copyOfRange(bytes, position, end);
   }
 
@@ -64,12 +64,14 @@ public final class EntryHead {
    * @param sizeBytes the size of the whole entry
    */
   public boolean hasOnlyKeyAndValue(long sizeBytes) {
-    if (bytes[0] != KEY_TAG || declaredFieldEnd(0) != keyEnd) {
+    if (bytes[0] != KEY_TAG || enterFieldUnclamped(0) != keyEnd) {
       return false;
     }
     // Protobuf leaves out an empty value.
     return keyEnd == sizeBytes
-        || (keyEnd < limit && bytes[keyEnd] == VALUE_TAG && declaredFieldEnd(keyEnd) == sizeBytes);
+        || (keyEnd < limit
+            && bytes[keyEnd] == VALUE_TAG
+            && enterFieldUnclamped(keyEnd) == sizeBytes);
   }
 
   boolean isShortLived() {
@@ -80,20 +82,20 @@ public final class EntryHead {
    * Sets {@code position} to the first content byte of the Protobuf field that begins at {@code
    * start}, and returns the offset at which the field ends.
    */
-  private int fieldEnd(int start) {
-    long end = declaredFieldEnd(start);
+  private int enterField(int start) {
+    long end = enterFieldUnclamped(start);
     return Math.clamp(end, position, limit);
   }
 
-  /** Works like {@link #fieldEnd}, but the result can lie beyond the bytes that were read. */
-  private long declaredFieldEnd(int start) {
+  /** Works like {@link #enterField}, but the result can lie beyond the bytes that were read. */
+  private long enterFieldUnclamped(int start) {
     // Skip the tag byte, which contains the field's number and wire type.
     position = Math.min(start + 1, limit);
     long length = 0;
-    byte next = -1;
-    for (int shift = 0; next < 0 && position < limit; shift += 7) {
-      next = bytes[position++];
-      length |= (long) (next & 0x7f) << shift;
+    byte nextByte = -1;
+    for (int shift = 0; nextByte < 0 && position < limit; shift += 7) {
+      nextByte = bytes[position++];
+      length |= (long) (nextByte & 0x7f) << shift;
     }
     return (long) position + Math.clamp(length, 0, Integer.MAX_VALUE);
   }

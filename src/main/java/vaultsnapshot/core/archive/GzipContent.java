@@ -14,7 +14,7 @@ import java.util.zip.Inflater;
 final class GzipContent implements AutoCloseable {
   private static final int WINDOW_BYTES = 64 << 10;
 
-  private final CompressedBytes compressed;
+  private final CompressedBytes compressedBytes;
   private final Inflater inflater = new Inflater(true);
   private final CRC32 crc = new CRC32();
   private final byte[] window = new byte[WINDOW_BYTES];
@@ -22,22 +22,22 @@ final class GzipContent implements AutoCloseable {
   private int limit;
   private long sizeBytes;
 
-  private GzipContent(CompressedBytes compressed) {
-    this.compressed = compressed;
+  private GzipContent(CompressedBytes compressedBytes) {
+    this.compressedBytes = compressedBytes;
   }
 
   /** Skips the gzip header, and returns a reader for the content that follows. */
-  static GzipContent open(CompressedBytes compressed) throws IOException {
-    GzipHeader.skip(compressed);
-    return new GzipContent(compressed);
+  static GzipContent open(CompressedBytes compressedBytes) throws IOException {
+    GzipHeader.skip(compressedBytes);
+    return new GzipContent(compressedBytes);
   }
 
   /** Names the part of the archive that is read next, for error messages. */
   void setPart(String part) {
-    compressed.setPart(part);
+    compressedBytes.setPart(part);
   }
 
-  /** Returns the array that {@link #take} reads into. */
+  /** Returns the array that {@link #advanceUpTo} reads into. */
   byte[] window() {
     return window;
   }
@@ -47,21 +47,21 @@ final class GzipContent implements AutoCloseable {
   }
 
   /**
-   * Reads between 1 and {@code max} bytes. Until the next call, they are in {@link #window()} and
-   * end at {@link #position()}.
+   * Reads between 1 and {@code maxBytes} bytes. Until the next call, they are in {@link #window()}
+   * and end at {@link #position()}.
    *
    * @return the number of bytes
    * @throws DamagedArchiveException at the end of the content
    */
-  int take(long max) throws IOException {
+  int advanceUpTo(long maxBytes) throws IOException {
     if (atEnd()) {
       throw DamagedArchiveException.truncated(
           "its content ended early, in %s, because the server stopped writing it. The server's log says why"
-              .formatted(compressed.part()));
+              .formatted(compressedBytes.currentPart()));
     }
-    int taken = (int) Math.min(max, limit - position);
-    position += taken;
-    return taken;
+    int byteCount = (int) Math.min(maxBytes, limit - position);
+    position += byteCount;
+    return byteCount;
   }
 
   int position() {
@@ -73,23 +73,23 @@ final class GzipContent implements AutoCloseable {
    *
    * @throws DamagedArchiveException if there are too few
    */
-  void fill(byte[] block) throws IOException {
-    for (int filled = 0; filled < block.length; ) {
-      int taken = take(block.length - filled);
-      System.arraycopy(window, position - taken, block, filled, taken);
-      filled += taken;
+  void readFully(byte[] block) throws IOException {
+    for (int filledBytes = 0; filledBytes < block.length; ) {
+      int byteCount = advanceUpTo(block.length - filledBytes);
+      System.arraycopy(window, position - byteCount, block, filledBytes, byteCount);
+      filledBytes += byteCount;
     }
   }
 
   /** Checks the gzip trailer, and that nothing follows it. Call it at the end of the content. */
   void finish() throws IOException {
     setPart("the gzip trailer");
-    compressed.unread(inflater.getRemaining());
+    compressedBytes.unread(inflater.getRemaining());
     checkTrailerField("CRC-32", crc.getValue());
     checkTrailerField("size", sizeBytes & 0xffff_ffffL);
-    long end = compressed.usedBytes();
-    if (compressed.read() >= 0) {
-      throw DamagedArchiveException.withTrailingBytes(end);
+    long archiveEnd = compressedBytes.nextOffset();
+    if (compressedBytes.read() >= 0) {
+      throw DamagedArchiveException.forTrailingBytes(archiveEnd);
     }
   }
 
@@ -103,7 +103,7 @@ final class GzipContent implements AutoCloseable {
     limit = 0;
     while (limit == 0 && !inflater.finished()) {
       if (inflater.needsInput()) {
-        compressed.feed(inflater);
+        compressedBytes.feed(inflater);
       }
       limit = inflate();
     }
@@ -118,14 +118,14 @@ final class GzipContent implements AutoCloseable {
     } catch (DataFormatException damaged) {
       throw new DamagedArchiveException(
           "it can't be decompressed (gzip error in %s: %s)"
-              .formatted(compressed.part(), damaged.getMessage()));
+              .formatted(compressedBytes.currentPart(), damaged.getMessage()));
     }
   }
 
   private void checkTrailerField(String name, long actual) throws IOException {
     long expected = 0;
     for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE) {
-      expected |= (long) compressed.readRequired() << shift;
+      expected |= (long) compressedBytes.readRequired() << shift;
     }
     if (actual != expected) {
       throw new DamagedArchiveException(

@@ -6,10 +6,10 @@ import java.io.IOException;
 final class GzipHeader {
   private static final int DEFLATE = 8;
 
-  private static final int HEADER_CRC = 1 << 1;
-  private static final int EXTRA = 1 << 2;
-  private static final int NAME = 1 << 3;
-  private static final int COMMENT = 1 << 4;
+  private static final int HEADER_CRC_FLAG = 1 << 1;
+  private static final int EXTRA_FLAG = 1 << 2;
+  private static final int NAME_FLAG = 1 << 3;
+  private static final int COMMENT_FLAG = 1 << 4;
 
   /** The total length of the header fields MTIME, XFL and OS, which are skipped. */
   private static final int IGNORED_BYTES = 6;
@@ -31,35 +31,35 @@ final class GzipHeader {
     }
     int flags = bytes.readRequired();
     skipBytes(bytes, IGNORED_BYTES);
-    if ((flags & EXTRA) != 0) {
+    if ((flags & EXTRA_FLAG) != 0) {
       skipBytes(bytes, bytes.readRequired() | bytes.readRequired() << 8);
     }
-    if ((flags & NAME) != 0) {
+    if ((flags & NAME_FLAG) != 0) {
       skipText(bytes);
     }
-    if ((flags & COMMENT) != 0) {
+    if ((flags & COMMENT_FLAG) != 0) {
       skipText(bytes);
     }
-    if ((flags & HEADER_CRC) != 0) {
+    if ((flags & HEADER_CRC_FLAG) != 0) {
       skipBytes(bytes, 2);
     }
   }
 
   private static void skipMagicNumber(CompressedBytes bytes) throws IOException {
-    int first = bytes.read();
-    if (first < 0) {
+    int firstByte = bytes.read();
+    if (firstByte < 0) {
       throw new DamagedArchiveException("it is empty. The server or the connection sent no data");
     }
-    int second = bytes.readRequired();
-    if (first != 0x1f || second != 0x8b) {
+    int secondByte = bytes.readRequired();
+    if (firstByte != 0x1f || secondByte != 0x8b) {
       throw new DamagedArchiveException(
           "it isn't a gzip archive (it begins with the bytes %02x %02x instead of 1f 8b)%s"
-              .formatted(first, second, describe(first)));
+              .formatted(firstByte, secondByte, formatHint(firstByte)));
     }
   }
 
-  private static String describe(int first) {
-    return switch (first) {
+  private static String formatHint(int firstByte) {
+    return switch (firstByte) {
       case '{' -> ". It looks like JSON, such as an error message from the server or a proxy";
       case '<' -> ". It looks like HTML or XML, such as a page from a proxy or load balancer";
       default -> "";

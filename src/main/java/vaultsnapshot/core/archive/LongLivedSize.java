@@ -9,7 +9,7 @@ public record LongLivedSize(long entries, long bytes) {
    * How many bytes from the start of a storage entry are needed to tell whether the entry is
    * short-lived.
    */
-  static final int START_BYTES = 128;
+  static final int REQUIRED_HEAD_BYTES = 128;
 
   /**
    * Returns whether the storage key between {@code start} and {@code end} belongs to short-lived
@@ -17,14 +17,17 @@ public record LongLivedSize(long entries, long bytes) {
    * and a regex match for each entry would cost more than the checksums.
    */
   static boolean isShortLived(byte[] key, int start, int end) {
-    int root = Math.max(start, afterName(key, positionAfter(key, start, end, "namespaces/"), end));
-    int system = positionAfter(key, root, end, "sys/");
-    int login = afterName(key, positionAfter(key, root, end, "auth/"), end);
-    return positionAfter(key, system, end, "token/") >= 0
-        || positionAfter(key, system, end, "expire/") >= 0
-        || positionAfter(key, system, end, "counters/") >= 0
-        || positionAfter(key, login, end, "secret_id/") >= 0
-        || positionAfter(key, login, end, "accessor/") >= 0;
+    int afterNamespace =
+        Math.max(
+            start, positionAfterSegment(key, positionAfter(key, start, end, "namespaces/"), end));
+    int afterSys = positionAfter(key, afterNamespace, end, "sys/");
+    int afterAuthMount =
+        positionAfterSegment(key, positionAfter(key, afterNamespace, end, "auth/"), end);
+    return positionAfter(key, afterSys, end, "token/") >= 0
+        || positionAfter(key, afterSys, end, "expire/") >= 0
+        || positionAfter(key, afterSys, end, "counters/") >= 0
+        || positionAfter(key, afterAuthMount, end, "secret_id/") >= 0
+        || positionAfter(key, afterAuthMount, end, "accessor/") >= 0;
   }
 
   /**
@@ -47,7 +50,7 @@ public record LongLivedSize(long entries, long bytes) {
    * Returns the position after the path segment at {@code start} and its trailing slash. Returns -1
    * if there is no such segment, or if {@code start} is -1.
    */
-  private static int afterName(byte[] key, int start, int end) {
+  private static int positionAfterSegment(byte[] key, int start, int end) {
     for (int i = start; i >= 0 && i < end; i++) {
       if (key[i] == '/') {
         return i > start ? i + 1 : -1;

@@ -12,7 +12,7 @@ final class MemberContent {
   private int limit;
   private long bytesAfterWindow;
   private StreamHash hash = new StreamHash(Cores.ONE);
-  private boolean isHashed = true;
+  private boolean isHashing = true;
 
   MemberContent(GzipContent content, long sizeBytes) {
     this.content = content;
@@ -25,13 +25,13 @@ final class MemberContent {
    * Sets the hash that receives the content. Call this method before reading the first byte. The
    * caller closes the hash.
    */
-  void hashWith(StreamHash other) {
-    hash = other;
+  void hashWith(StreamHash newHash) {
+    hash = newHash;
   }
 
   /** Disables hashing to save time. The hash is then invalid. */
-  void skipHash() {
-    isHashed = false;
+  void disableHashing() {
+    isHashing = false;
   }
 
   long sizeBytes() {
@@ -50,12 +50,12 @@ final class MemberContent {
 
   /** Skips {@code count} bytes, at most {@link #remaining()}. */
   void skip(long count) throws IOException {
-    long left = count;
-    while (left > 0) {
+    long bytesLeft = count;
+    while (bytesLeft > 0) {
       refillIfEmpty();
-      int step = (int) Math.min(left, limit - position);
+      int step = (int) Math.min(bytesLeft, limit - position);
       position += step;
-      left -= step;
+      bytesLeft -= step;
     }
   }
 
@@ -68,17 +68,17 @@ final class MemberContent {
 
   /** Reads the next {@code count} bytes, at most {@link #remaining()}, into {@code bytes}. */
   void read(byte[] bytes, int count) throws IOException {
-    for (int filled = 0; filled < count; ) {
+    for (int filledBytes = 0; filledBytes < count; ) {
       refillIfEmpty();
-      int step = Math.min(count - filled, limit - position);
-      System.arraycopy(window, position, bytes, filled, step);
+      int step = Math.min(count - filledBytes, limit - position);
+      System.arraycopy(window, position, bytes, filledBytes, step);
       position += step;
-      filled += step;
+      filledBytes += step;
     }
   }
 
   /** Returns the SHA-256 in hexadecimal. Call it once, after reading the complete content. */
-  String sha256() throws IOException {
+  String finishSha256() throws IOException {
     return hash.finish();
   }
 
@@ -88,12 +88,12 @@ final class MemberContent {
           "Internal error: vault-snapshot read past the end of a file in the snapshot archive");
     }
     if (position == limit) {
-      int taken = content.take(bytesAfterWindow);
+      int byteCount = content.advanceUpTo(bytesAfterWindow);
       limit = content.position();
-      position = limit - taken;
-      bytesAfterWindow -= taken;
-      if (isHashed) {
-        hash.add(window, position, taken);
+      position = limit - byteCount;
+      bytesAfterWindow -= byteCount;
+      if (isHashing) {
+        hash.add(window, position, byteCount);
       }
     }
   }

@@ -20,40 +20,41 @@ public final class OuterGzip extends BulkReadInputStream {
    * How many bytes show a file's format: enough for a snapshot's {@code meta.json}, which is under
    * 8 KiB, and the start of the next member.
    */
-  public static final int START_BYTES = 16 << 10;
+  public static final int FORMAT_PROBE_BYTES = 16 << 10;
 
-  private final InputStream stored;
+  private final InputStream storedFile;
   private final MessageDigest sha256 = Sha256.newDigest();
   private final Crc32c crc32c = new Crc32c();
-  private final CompressedBytes compressed;
+  private final CompressedBytes compressedBytes;
   private final GzipContent content;
   private boolean hasEnded;
 
-  private OuterGzip(InputStream stored) throws IOException {
-    this.stored = stored;
-    this.compressed =
+  private OuterGzip(InputStream storedFile) throws IOException {
+    this.storedFile = storedFile;
+    this.compressedBytes =
         new CompressedBytes(
-            stored,
+            storedFile,
             (bytes, length) -> {
               sha256.update(bytes, 0, length);
               crc32c.update(bytes, length);
             });
-    this.content = GzipContent.open(compressed);
+    this.content = GzipContent.open(compressedBytes);
     content.setPart("the outer gzip layer");
   }
 
   /**
    * Returns a file's content without its outer layer, or unchanged if it doesn't have two. Reading
-   * the result to its end reads all of {@code stored}, and closing it closes {@code stored}.
+   * the result to its end reads all of {@code storedFile}, and closing it closes {@code
+   * storedFile}.
    */
-  public static InputStream strip(InputStream stored) throws IOException {
+  public static InputStream stripIfPresent(InputStream storedFile) throws IOException {
     try {
-      PushbackInputStream whole = new PushbackInputStream(stored, START_BYTES);
-      byte[] start = whole.readNBytes(START_BYTES);
-      whole.unread(start);
-      return isDoubleGzipped(start) ? new OuterGzip(whole) : whole;
+      PushbackInputStream rewindableFile = new PushbackInputStream(storedFile, FORMAT_PROBE_BYTES);
+      byte[] firstBytes = rewindableFile.readNBytes(FORMAT_PROBE_BYTES);
+      rewindableFile.unread(firstBytes);
+      return isDoubleGzipped(firstBytes) ? new OuterGzip(rewindableFile) : rewindableFile;
     } catch (IOException failure) {
-      stored.close();
+      storedFile.close();
       throw failure;
     }
   }
@@ -64,44 +65,44 @@ public final class OuterGzip extends BulkReadInputStream {
    *
    * @param onOuterLayer runs before the verification if there is such a layer
    */
-  public static VerifiedSnapshot verify(InputStream stored, Runnable onOuterLayer)
+  public static VerifiedSnapshot verify(InputStream storedFile, Runnable onOuterLayer)
       throws IOException {
-    InputStream archive = strip(stored);
-    if (!(archive instanceof OuterGzip outer)) {
+    InputStream archive = stripIfPresent(storedFile);
+    if (!(archive instanceof OuterGzip outerLayer)) {
       return ArchiveVerifier.verify(archive, (_, _) -> {});
     }
     onOuterLayer.run();
-    VerifiedSnapshot inner = ArchiveVerifier.verify(outer, (_, _) -> {});
+    VerifiedSnapshot innerSnapshot = ArchiveVerifier.verify(outerLayer, (_, _) -> {});
     return new VerifiedSnapshot(
-        outer.compressed.sizeBytes(),
-        HexFormat.of().formatHex(outer.sha256.digest()),
-        outer.crc32c.base64(),
-        inner.meta(),
-        inner.entryCount(),
-        inner.longLivedSize(),
-        inner.unknownContent());
+        outerLayer.compressedBytes.bytesRead(),
+        HexFormat.of().formatHex(outerLayer.sha256.digest()),
+        outerLayer.crc32c.base64(),
+        innerSnapshot.meta(),
+        innerSnapshot.entryCount(),
+        innerSnapshot.longLivedSize(),
+        innerSnapshot.unknownContent());
   }
 
   /** Returns whether the file with these first bytes is a gzip file that contains another one. */
-  public static boolean isDoubleGzipped(byte[] start) {
-    byte[] content = gunzip(start);
+  public static boolean isDoubleGzipped(byte[] firstBytes) {
+    byte[] content = gunzipHead(firstBytes);
     return content.length >= 2 && content[0] == 0x1f && content[1] == (byte) 0x8b;
   }
 
   /**
-   * Decompresses up to {@link #START_BYTES} from a file's first bytes, or nothing if it isn't a
-   * gzip file.
+   * Decompresses up to {@link #FORMAT_PROBE_BYTES} from a file's first bytes, or nothing if it
+   * isn't a gzip file.
    */
-  public static byte[] gunzip(byte[] start) {
-    byte[] content = new byte[START_BYTES];
+  public static byte[] gunzipHead(byte[] firstBytes) {
+    byte[] content = new byte[FORMAT_PROBE_BYTES];
     int length = 0;
-    try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(start))) {
+    try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(firstBytes))) {
       // Read small pieces, because a read that meets damage returns none of its bytes.
       for (int count;
-          (count = in.read(content, length, Math.min(64, START_BYTES - length))) > 0; ) {
+          (count = in.read(content, length, Math.min(64, FORMAT_PROBE_BYTES - length))) > 0; ) {
         length += count;
       }
-    } catch (IOException endOfStart) {
+    } catch (IOException expectedTruncation) {
       // Expected, because only the file's start is given. Return what was decompressed so far.
     }
     return Arrays.copyOf(content, length);
@@ -116,7 +117,7 @@ public final class OuterGzip extends BulkReadInputStream {
       finish();
       return -1;
     }
-    int count = content.take(length);
+    int count = content.advanceUpTo(length);
     System.arraycopy(content.window(), content.position() - count, buffer, offset, count);
     return count;
   }
@@ -141,6 +142,6 @@ public final class OuterGzip extends BulkReadInputStream {
   @Override
   public void close() throws IOException {
     content.close();
-    stored.close();
+    storedFile.close();
   }
 }

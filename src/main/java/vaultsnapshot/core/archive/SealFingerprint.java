@@ -8,18 +8,18 @@ import java.util.regex.Pattern;
 /**
  * The facts about a cluster's seal that can be read from a snapshot without decrypting it.
  *
- * @param rootKeySha256 the hash of the storage entry {@value #ROOT_KEY}; empty if the snapshot has
- *     no such entry
- * @param recoveryKeySha256 the hash of the storage entry {@value #RECOVERY_KEY}; empty if the
+ * @param rootKeySha256 the hash of the storage entry {@value #ROOT_KEY_PATH}; empty if the snapshot
+ *     has no such entry
+ * @param recoveryKeySha256 the hash of the storage entry {@value #RECOVERY_KEY_PATH}; empty if the
  *     snapshot has no such entry
  * @param kmsKeyArn the KMS key that encrypted {@code SHA256SUMS.sealed}; absent unless the seal is
  *     AWS KMS
  */
 public record SealFingerprint(
     String rootKeySha256, String recoveryKeySha256, Optional<String> kmsKeyArn) {
-  public static final String ROOT_KEY = "core/hsm/barrier-unseal-keys";
-  public static final String RECOVERY_KEY = "core/recovery-key";
-  public static final Pattern KMS_KEY =
+  public static final String ROOT_KEY_PATH = "core/hsm/barrier-unseal-keys";
+  public static final String RECOVERY_KEY_PATH = "core/recovery-key";
+  public static final Pattern KMS_KEY_ARN_PATTERN =
       Pattern.compile("arn:[a-z0-9-]+:kms:[a-z0-9-]+:\\d+:key/[A-Za-z0-9-]+");
 
   /**
@@ -31,19 +31,20 @@ public record SealFingerprint(
 
   /** Collects the facts about the seal while {@link ArchiveVerifier} reads an archive. */
   public static final class Collector {
-    private static final byte[] ROOT_KEY_BYTES = ROOT_KEY.getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] RECOVERY_KEY_BYTES =
-        RECOVERY_KEY.getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] ROOT_KEY_PATH_BYTES =
+        ROOT_KEY_PATH.getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] RECOVERY_KEY_PATH_BYTES =
+        RECOVERY_KEY_PATH.getBytes(StandardCharsets.US_ASCII);
 
-    private String rootKey = "";
-    private String recoveryKey = "";
+    private String rootKeySha256 = "";
+    private String recoveryKeySha256 = "";
     private Optional<String> kmsKeyArn = Optional.empty();
 
     void addEntry(EntryHead entry) {
-      if (entry.hasKey(ROOT_KEY_BYTES)) {
-        rootKey = Sha256.hex(entry.value());
-      } else if (entry.hasKey(RECOVERY_KEY_BYTES)) {
-        recoveryKey = Sha256.hex(entry.value());
+      if (entry.hasKey(ROOT_KEY_PATH_BYTES)) {
+        rootKeySha256 = Sha256.hex(entry.value());
+      } else if (entry.hasKey(RECOVERY_KEY_PATH_BYTES)) {
+        recoveryKeySha256 = Sha256.hex(entry.value());
       }
     }
 
@@ -51,10 +52,10 @@ public record SealFingerprint(
      * Extracts the KMS key's ARN from {@code SHA256SUMS.sealed}, which contains the ARN in
      * plaintext. A regex finds its end, because the next byte is never a letter or a digit.
      */
-    void addSealedSums(byte[] message) {
+    void addSealedSums(byte[] sealedSums) {
       kmsKeyArn =
-          KMS_KEY
-              .matcher(new String(message, StandardCharsets.ISO_8859_1))
+          KMS_KEY_ARN_PATTERN
+              .matcher(new String(sealedSums, StandardCharsets.ISO_8859_1))
               .results()
               .map(MatchResult::group)
               .findFirst();
@@ -62,7 +63,7 @@ public record SealFingerprint(
 
     /** Returns the collected facts, which are only valid if the archive passed verification. */
     public SealFingerprint result() {
-      return new SealFingerprint(rootKey, recoveryKey, kmsKeyArn);
+      return new SealFingerprint(rootKeySha256, recoveryKeySha256, kmsKeyArn);
     }
   }
 }

@@ -8,34 +8,34 @@ import java.util.Set;
  * Checks a snapshot's storage keys for a layout of seal records that this program doesn't support.
  */
 public final class SealLayout {
-  public static final String CONFIG = "core/seal-config";
+  public static final String SEAL_CONFIG_PATH = "core/seal-config";
 
-  private static final byte[] CORE = "core/".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] CORE_PREFIX = "core/".getBytes(StandardCharsets.US_ASCII);
 
   /** OpenBao's multi-seal design stores each seal's records under this prefix. */
-  private static final String SEVERAL_SEALS = "core/seals/";
+  private static final String MULTI_SEAL_PREFIX = "core/seals/";
 
   /**
    * The storage keys of records that exist only if the cluster also stores its root key. Only
    * Shamir seals from before Vault 1.3 have neither record, because their unseal keys are shares of
    * the root key itself.
    */
-  private static final Set<String> NEED_ROOT_KEY =
+  private static final Set<String> PATHS_IMPLYING_ROOT_KEY =
       Set.of("core/shamir-kek", "core/recovery-config");
 
-  private boolean hasCore;
+  private boolean hasCoreRecords;
   private boolean hasSeveralSeals;
-  private boolean hasConfig;
+  private boolean hasSealConfig;
   private boolean hasRootKey;
   private boolean needsRootKey;
 
   /** Notes a record's storage key. Keys outside {@code core/} are ignored. */
   public void add(String key) {
-    hasCore |= key.startsWith("core/");
-    hasSeveralSeals |= key.startsWith(SEVERAL_SEALS);
-    hasConfig |= key.equals(CONFIG);
-    hasRootKey |= key.equals(SealFingerprint.ROOT_KEY);
-    needsRootKey |= NEED_ROOT_KEY.contains(key);
+    hasCoreRecords |= key.startsWith("core/");
+    hasSeveralSeals |= key.startsWith(MULTI_SEAL_PREFIX);
+    hasSealConfig |= key.equals(SEAL_CONFIG_PATH);
+    hasRootKey |= key.equals(SealFingerprint.ROOT_KEY_PATH);
+    needsRootKey |= PATHS_IMPLYING_ROOT_KEY.contains(key);
   }
 
   /**
@@ -43,7 +43,7 @@ public final class SealLayout {
    * strings, because there can be millions.
    */
   void add(EntryHead entry) {
-    if (entry.keyStartsWith(CORE)) {
+    if (entry.keyStartsWith(CORE_PREFIX)) {
       add(new String(entry.key(), StandardCharsets.UTF_8));
     }
   }
@@ -55,13 +55,13 @@ public final class SealLayout {
    */
   public Optional<String> describeIfUnsupported() {
     if (hasSeveralSeals) {
-      return Optional.of("seal records in " + SEVERAL_SEALS);
+      return Optional.of("seal records in " + MULTI_SEAL_PREFIX);
     }
-    if (hasCore && !hasConfig) {
-      return Optional.of("a seal without " + CONFIG);
+    if (hasCoreRecords && !hasSealConfig) {
+      return Optional.of("a seal without " + SEAL_CONFIG_PATH);
     }
     return needsRootKey && !hasRootKey
-        ? Optional.of("a seal without " + SealFingerprint.ROOT_KEY)
+        ? Optional.of("a seal without " + SealFingerprint.ROOT_KEY_PATH)
         : Optional.empty();
   }
 }

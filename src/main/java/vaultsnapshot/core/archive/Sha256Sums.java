@@ -15,7 +15,7 @@ final class Sha256Sums {
    * Matches a line of {@code SHA256SUMS}: a hash and a file name. Servers write the hash in lower
    * case, but also accept upper case when they restore.
    */
-  private static final Pattern LINE = Pattern.compile("([0-9a-fA-F]{64})  (\\S+)");
+  private static final Pattern LINE_PATTERN = Pattern.compile("([0-9a-fA-F]{64})  (\\S+)");
 
   private Sha256Sums() {}
 
@@ -23,35 +23,37 @@ final class Sha256Sums {
    * Compares each hash that SHA256SUMS lists with the computed hash.
    *
    * @param content the content of SHA256SUMS
-   * @param members the computed SHA-256 of each tar member by its name, in lower-case hexadecimal
+   * @param sha256ByMember the computed SHA-256 of each tar member by its name, in lower-case
+   *     hexadecimal
    * @return a description of each line that is malformed or names a file that the archive lacks
    * @throws DamagedArchiveException if a hash differs, or meta.json or state.bin isn't listed
    */
-  static List<String> verify(byte[] content, Map<String, String> members)
+  static List<String> verify(byte[] content, Map<String, String> sha256ByMember)
       throws DamagedArchiveException {
-    Set<String> unlisted = new HashSet<>(List.of(ArchiveReader.META, ArchiveReader.STATE));
-    List<String> unknown = new ArrayList<>();
-    int number = 0;
+    Set<String> unlistedMembers =
+        new HashSet<>(List.of(ArchiveReader.META_FILE, ArchiveReader.STATE_FILE));
+    List<String> unknownLines = new ArrayList<>();
+    int lineNumber = 0;
     for (String line : new String(content, StandardCharsets.ISO_8859_1).lines().toList()) {
-      number++;
-      Matcher matcher = LINE.matcher(line);
-      if (!matcher.matches() || !members.containsKey(matcher.group(2))) {
-        unknown.add("SHA256SUMS line " + number);
+      lineNumber++;
+      Matcher matcher = LINE_PATTERN.matcher(line);
+      if (!matcher.matches() || !sha256ByMember.containsKey(matcher.group(2))) {
+        unknownLines.add("SHA256SUMS line " + lineNumber);
         continue;
       }
       String name = matcher.group(2);
-      String actual = members.getOrDefault(name, "");
-      if (!actual.equalsIgnoreCase(matcher.group(1))) {
+      String actualSha256 = sha256ByMember.getOrDefault(name, "");
+      if (!actualSha256.equalsIgnoreCase(matcher.group(1))) {
         throw new DamagedArchiveException(
             "its content doesn't match its checksum (the SHA-256 of %s is %s, but SHA256SUMS says %s)"
-                .formatted(TarReader.printable(name), actual, matcher.group(1)));
+                .formatted(TarReader.printableName(name), actualSha256, matcher.group(1)));
       }
-      unlisted.remove(name);
+      unlistedMembers.remove(name);
     }
-    if (!unlisted.isEmpty()) {
+    if (!unlistedMembers.isEmpty()) {
       throw new DamagedArchiveException(
-          "SHA256SUMS doesn't list " + String.join(" and ", unlisted));
+          "SHA256SUMS doesn't list " + String.join(" and ", unlistedMembers));
     }
-    return unknown;
+    return unknownLines;
   }
 }

@@ -30,24 +30,25 @@ public record SnapshotMeta(
         Json.parseObject(text)
             .orElseThrow(() -> new DamagedArchiveException("meta.json isn't a JSON object"));
     return new SnapshotMeta(
-        number(json, "Version"),
+        requirePositiveNumber(json, "Version"),
         Json.printableText(json, "ID")
             .orElseThrow(() ->
                 new DamagedArchiveException(
                     "its metadata is invalid (ID in meta.json isn't a string)")),
-        number(json, "Index"),
-        number(json, "Term"),
-        number(json, "Size"),
-        nodes(json));
+        requirePositiveNumber(json, "Index"),
+        requirePositiveNumber(json, "Term"),
+        requirePositiveNumber(json, "Size"),
+        parseNodeAddresses(json));
   }
 
-  private static Set<String> nodes(JsonObject json) {
+  private static Set<String> parseNodeAddresses(JsonObject json) {
     return Json.objects(Json.objectOrEmpty(json, "Configuration"), "Servers").stream()
         .flatMap(server -> Json.printableText(server, "Address").stream())
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  private static long number(JsonObject json, String name) throws DamagedArchiveException {
+  private static long requirePositiveNumber(JsonObject json, String name)
+      throws DamagedArchiveException {
     return Json.wholeNumber(json, name)
         .filter(number -> number >= 1)
         .orElseThrow(() ->

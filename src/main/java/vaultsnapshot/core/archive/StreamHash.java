@@ -22,11 +22,11 @@ final class StreamHash implements AutoCloseable {
   /**
    * Creates a hash that also copies its input to a stream.
    *
-   * @param copy the stream that receives all hashed bytes. Closing the hash leaves it open
+   * @param teeOutput the stream that receives all hashed bytes. Closing the hash leaves it open
    */
-  StreamHash(Cores cores, OutputStream copy) {
-    OutputStream both = new DigestOutputStream(copy, sha256);
-    out = cores == Cores.ONE ? both : new BackgroundOutputStream(both);
+  StreamHash(Cores cores, OutputStream teeOutput) {
+    OutputStream hashingStream = new DigestOutputStream(teeOutput, sha256);
+    out = cores == Cores.ONE ? hashingStream : new BackgroundOutputStream(hashingStream);
   }
 
   void add(byte[] bytes, int offset, int length) throws IOException {

@@ -15,41 +15,45 @@ import java.util.Arrays;
  */
 public record TarHeader(String name, char type, long sizeBytes, Instant time) {
   public static final int BLOCK_BYTES = 512;
-  public static final char REGULAR = '0';
-  static final char PAX = 'x';
+  public static final char TYPE_REGULAR_FILE = '0';
+  static final char TYPE_PAX = 'x';
 
-  private static final int CHECKSUM = 148;
+  private static final int CHECKSUM_OFFSET = 148;
   private static final int CHECKSUM_BYTES = 8;
 
   /**
    * Parses a header block.
    *
-   * @param part the name of the archive part that is expected after this header, for error messages
+   * @param nextPart the name of the archive part that is expected after this header, for error
+   *     messages
    * @throws DamagedArchiveException if the checksum or a field is wrong
    */
-  public static TarHeader parse(byte[] block, String part) throws DamagedArchiveException {
-    long expected = octal(block, CHECKSUM, CHECKSUM_BYTES, part, "checksum");
-    long actual = (long) CHECKSUM_BYTES * ' ';
+  public static TarHeader parse(byte[] block, String nextPart) throws DamagedArchiveException {
+    long expectedChecksum =
+        parseOctal(block, CHECKSUM_OFFSET, CHECKSUM_BYTES, nextPart, "checksum");
+    long actualChecksum = (long) CHECKSUM_BYTES * ' ';
     for (int index = 0; index < block.length; index++) {
-      boolean counted = index < CHECKSUM || index >= CHECKSUM + CHECKSUM_BYTES;
-      actual += counted ? block[index] & 0xff : 0;
+      boolean isOutsideChecksum =
+          index < CHECKSUM_OFFSET || index >= CHECKSUM_OFFSET + CHECKSUM_BYTES;
+      actualChecksum += isOutsideChecksum ? block[index] & 0xff : 0;
     }
-    if (actual != expected) {
-      throw new DamagedArchiveException("the tar header before " + part + " has a wrong checksum");
+    if (actualChecksum != expectedChecksum) {
+      throw new DamagedArchiveException(
+          "the tar header before " + nextPart + " has a wrong checksum");
     }
-    if (!text(block, 257, 5).equals("ustar")) {
+    if (!parseText(block, 257, 5).equals("ustar")) {
       throw new DamagedArchiveException(
           "its tar archive is corrupt or in an unsupported format (no ustar header before "
-              + part
+              + nextPart
               + ")");
     }
-    String folder = text(block, 345, 155);
-    String name = text(block, 0, 100);
-    String time = text(block, 136, 12).strip();
+    String pathPrefix = parseText(block, 345, 155);
+    String name = parseText(block, 0, 100);
+    String time = parseText(block, 136, 12).strip();
     return new TarHeader(
-        folder.isEmpty() ? name : folder + "/" + name,
+        pathPrefix.isEmpty() ? name : pathPrefix + "/" + name,
         (char) (block[156] & 0xff),
-        size(block, part),
+        parseSize(block, nextPart),
         Instant.ofEpochSecond(time.matches("[0-7]{1,11}") ? Long.parseLong(time, 8) : 0));
   }
 
@@ -57,29 +61,32 @@ public record TarHeader(String name, char type, long sizeBytes, Instant time) {
    * Parses the size field. It is normally octal, but sizes of 8 GiB and more can be binary
    * (base-256), which the field's high bit indicates.
    */
-  private static long size(byte[] block, String part) throws DamagedArchiveException {
-    long binary = ByteBuffer.wrap(block).getLong(128);
-    return block[124] == (byte) 0x80 && binary >= 0 ? binary : octal(block, 124, 12, part, "size");
+  private static long parseSize(byte[] block, String nextPart) throws DamagedArchiveException {
+    long binarySize = ByteBuffer.wrap(block).getLong(128);
+    return block[124] == (byte) 0x80 && binarySize >= 0
+        ? binarySize
+        : parseOctal(block, 124, 12, nextPart, "size");
   }
 
   /** Returns whether {@code block} contains only zeros, which marks the end of an archive. */
-  public static boolean isZero(byte[] block) {
+  public static boolean isAllZeros(byte[] block) {
     return Arrays.equals(block, new byte[block.length]);
   }
 
   /** Returns the field up to its first zero byte. */
-  private static String text(byte[] block, int offset, int length) {
+  private static String parseText(byte[] block, int offset, int length) {
     String field = new String(block, offset, length, StandardCharsets.ISO_8859_1);
     int end = field.indexOf('\0');
     return end < 0 ? field : field.substring(0, end);
   }
 
-  private static long octal(byte[] block, int offset, int length, String part, String field)
+  private static long parseOctal(
+      byte[] block, int offset, int length, String nextPart, String field)
       throws DamagedArchiveException {
-    String digits = text(block, offset, length).strip();
+    String digits = parseText(block, offset, length).strip();
     if (!digits.matches("[0-7]{1,12}")) {
       throw new DamagedArchiveException(
-          "the tar header before " + part + " has an invalid " + field);
+          "the tar header before " + nextPart + " has an invalid " + field);
     }
     return Long.parseLong(digits, 8);
   }

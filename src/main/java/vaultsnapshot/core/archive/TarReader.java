@@ -44,16 +44,22 @@ final class TarReader {
   private static final Pattern PAX_RECORD =
       Pattern.compile("\\G\\d+ ([^=\n]+)=([^\n]*)\n", Pattern.DOTALL);
 
-  /** The members that every archive must have. {@link #unknownMembers} reports other members. */
-  static final List<String> KNOWN =
+  /**
+   * The members that every archive must have. {@link #describeUnknownMembers} reports other
+   * members.
+   */
+  static final List<String> REQUIRED_MEMBERS =
       List.of(
-          ArchiveReader.META, ArchiveReader.STATE, ArchiveReader.SUMS, ArchiveReader.SEALED_SUMS);
+          ArchiveReader.META_FILE,
+          ArchiveReader.STATE_FILE,
+          ArchiveReader.SUMS_FILE,
+          ArchiveReader.SEALED_SUMS_FILE);
 
-  private static final String END = "the tar end marker";
+  private static final String END_MARKER_PART = "the tar end marker";
 
   private final GzipContent content;
   private final Map<String, String> sha256ByMember = new LinkedHashMap<>();
-  private Instant time = Instant.EPOCH;
+  private Instant lastMemberTime = Instant.EPOCH;
 
   TarReader(GzipContent content) {
     this.content = content;
@@ -66,7 +72,7 @@ final class TarReader {
   MemberContent open(String name) throws IOException {
     content.setPart(name);
     TarHeader header =
-        nextKnown(name)
+        readNextKnownHeader(name)
             .orElseThrow(() ->
                 DamagedArchiveException.truncated(
                     "%s is missing, because the server stopped writing the snapshot. The server's log says why"
@@ -74,22 +80,22 @@ final class TarReader {
     if (!header.name().equals(name)) {
       throw new DamagedArchiveException("expected " + name + ", got " + header.name());
     }
-    if (header.type() != TarHeader.REGULAR) {
+    if (header.type() != TarHeader.TYPE_REGULAR_FILE) {
       throw new DamagedArchiveException(name + " isn't a regular file");
     }
-    time = header.time();
+    lastMemberTime = header.time();
     return new MemberContent(content, header.sizeBytes());
   }
 
   /** Returns when the last opened member was written, rounded to seconds. */
-  Instant time() {
-    return time;
+  Instant lastMemberTime() {
+    return lastMemberTime;
   }
 
   /** Reads the next known member, which must be {@code name}, into memory. */
-  byte[] readSmall(String name) throws IOException {
+  byte[] readSmallMember(String name) throws IOException {
     MemberContent member = open(name);
-    byte[] bytes = readSmall(member, name);
+    byte[] bytes = readSmallMember(member, name);
     finishMember(member, name);
     return bytes;
   }
@@ -97,8 +103,8 @@ final class TarReader {
   /** Saves the member's hash and skips the zeros that fill its last block. */
   void finishMember(MemberContent member, String name) throws IOException {
     skipPadding(member, name);
-    if (sha256ByMember.put(name, member.sha256()) != null) {
-      throw new DamagedArchiveException("it contains the file '" + printable(name) + "' twice");
+    if (sha256ByMember.put(name, member.finishSha256()) != null) {
+      throw new DamagedArchiveException("it contains the file '" + printableName(name) + "' twice");
     }
     if (sha256ByMember.size() > MAX_MEMBERS) {
       throw new DamagedArchiveException("it contains more than " + MAX_MEMBERS + " files");
@@ -107,18 +113,19 @@ final class TarReader {
 
   /** Reads the rest of the archive, which ends with at least two blocks of zeros. */
   void finish() throws IOException {
-    content.setPart(END);
-    Optional<TarHeader> known = nextKnown(END);
-    if (known.isPresent()) {
-      throw new DamagedArchiveException("it contains the file '" + known.get().name() + "' twice");
+    content.setPart(END_MARKER_PART);
+    Optional<TarHeader> duplicateHeader = readNextKnownHeader(END_MARKER_PART);
+    if (duplicateHeader.isPresent()) {
+      throw new DamagedArchiveException(
+          "it contains the file '" + duplicateHeader.get().name() + "' twice");
     }
-    long zeros = 0;
+    long zeroBytes = 0;
     do {
-      if (!TarHeader.isZero(nextBlock())) {
+      if (!TarHeader.isAllZeros(readBlock())) {
         throw new DamagedArchiveException("unexpected data follows the end of its tar archive");
       }
-      zeros += BLOCK_BYTES;
-    } while (!content.atEnd() && zeros <= MAX_ZEROS_AFTER_END_BYTES);
+      zeroBytes += BLOCK_BYTES;
+    } while (!content.atEnd() && zeroBytes <= MAX_ZEROS_AFTER_END_BYTES);
     if (!content.atEnd()) {
       throw new DamagedArchiveException(
           "too much padding follows the end of its tar archive (more than "
@@ -133,58 +140,58 @@ final class TarReader {
   }
 
   /** Returns a description of each unknown member. */
-  List<String> unknownMembers() {
+  List<String> describeUnknownMembers() {
     return sha256ByMember.keySet().stream()
-        .filter(name -> !KNOWN.contains(name))
-        .map(name -> "member " + printable(name))
+        .filter(name -> !REQUIRED_MEMBERS.contains(name))
+        .map(name -> "member " + printableName(name))
         .toList();
   }
 
   /** Shortens a member's name and replaces its unprintable characters, for use in messages. */
-  static String printable(String name) {
-    String visible = name.replaceAll("[^\\x21-\\x7e]", "?");
-    return visible.length() <= 40 ? visible : visible.substring(0, 40) + "...";
+  static String printableName(String name) {
+    String escapedName = name.replaceAll("[^\\x21-\\x7e]", "?");
+    return escapedName.length() <= 40 ? escapedName : escapedName.substring(0, 40) + "...";
   }
 
   /**
    * Skips unknown members, and returns the header of the next known member. Returns nothing at the
    * end of the archive.
    */
-  private Optional<TarHeader> nextKnown(String part) throws IOException {
-    for (byte[] block = nextBlock(); !TarHeader.isZero(block); block = nextBlock()) {
-      TarHeader header = TarHeader.parse(block, part);
-      if (header.type() == TarHeader.PAX) {
-        MemberContent records = new MemberContent(content, header.sizeBytes());
-        byte[] bytes = readSmall(records, "the pax header");
-        skipPadding(records, "the pax header");
-        header = withPaxRecords(TarHeader.parse(nextBlock(), part), bytes);
+  private Optional<TarHeader> readNextKnownHeader(String nextPart) throws IOException {
+    for (byte[] block = readBlock(); !TarHeader.isAllZeros(block); block = readBlock()) {
+      TarHeader header = TarHeader.parse(block, nextPart);
+      if (header.type() == TarHeader.TYPE_PAX) {
+        MemberContent paxRecords = new MemberContent(content, header.sizeBytes());
+        byte[] bytes = readSmallMember(paxRecords, "the pax header");
+        skipPadding(paxRecords, "the pax header");
+        header = withPaxRecords(TarHeader.parse(readBlock(), nextPart), bytes);
       }
-      if (KNOWN.contains(header.name())) {
+      if (REQUIRED_MEMBERS.contains(header.name())) {
         return Optional.of(header);
       }
-      MemberContent unknown = new MemberContent(content, header.sizeBytes());
-      unknown.skip(unknown.remaining());
-      finishMember(unknown, header.name());
+      MemberContent unknownMember = new MemberContent(content, header.sizeBytes());
+      unknownMember.skip(unknownMember.remaining());
+      finishMember(unknownMember, header.name());
     }
     return Optional.empty();
   }
 
-  private static TarHeader withPaxRecords(TarHeader header, byte[] records)
+  private static TarHeader withPaxRecords(TarHeader header, byte[] paxRecords)
       throws DamagedArchiveException {
     String name = header.name();
     long sizeBytes = header.sizeBytes();
-    Matcher record = PAX_RECORD.matcher(new String(records, StandardCharsets.UTF_8));
-    while (record.find()) {
-      if (record.group(1).equals("path")) {
-        name = record.group(2);
-      } else if (record.group(1).equals("size")) {
-        sizeBytes = size(record.group(2));
+    Matcher recordMatcher = PAX_RECORD.matcher(new String(paxRecords, StandardCharsets.UTF_8));
+    while (recordMatcher.find()) {
+      if (recordMatcher.group(1).equals("path")) {
+        name = recordMatcher.group(2);
+      } else if (recordMatcher.group(1).equals("size")) {
+        sizeBytes = parsePaxSize(recordMatcher.group(2));
       }
     }
     return new TarHeader(name, header.type(), sizeBytes, header.time());
   }
 
-  private static long size(String digits) throws DamagedArchiveException {
+  private static long parsePaxSize(String digits) throws DamagedArchiveException {
     if (!digits.matches("\\d{1,18}")) {
       throw new DamagedArchiveException(
           "its tar archive is corrupt (a file size in a pax header isn't a number)");
@@ -192,7 +199,7 @@ final class TarReader {
     return Long.parseLong(digits);
   }
 
-  private static byte[] readSmall(MemberContent member, String name) throws IOException {
+  private static byte[] readSmallMember(MemberContent member, String name) throws IOException {
     if (member.sizeBytes() > MAX_SMALL_MEMBER_BYTES) {
       throw new DamagedArchiveException(
           "part of the archive is too large to restore (%s has %d bytes, but Vault accepts at most %d)"
@@ -203,15 +210,15 @@ final class TarReader {
 
   private void skipPadding(MemberContent member, String name) throws IOException {
     byte[] padding = new byte[(int) (-member.sizeBytes() & BLOCK_BYTES - 1)];
-    content.fill(padding);
-    if (!TarHeader.isZero(padding)) {
-      throw new DamagedArchiveException("the padding after " + printable(name) + " isn't zero");
+    content.readFully(padding);
+    if (!TarHeader.isAllZeros(padding)) {
+      throw new DamagedArchiveException("the padding after " + printableName(name) + " isn't zero");
     }
   }
 
-  private byte[] nextBlock() throws IOException {
+  private byte[] readBlock() throws IOException {
     byte[] block = new byte[BLOCK_BYTES];
-    content.fill(block);
+    content.readFully(block);
     return block;
   }
 }

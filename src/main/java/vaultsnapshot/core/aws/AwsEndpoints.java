@@ -15,9 +15,9 @@ import vaultsnapshot.core.config.Environment;
  * to use as URLs.
  */
 public record AwsEndpoints(Optional<URI> s3, Optional<URI> secretsManager) {
-  private static final String ALL = "AWS_ENDPOINT_URL";
-  private static final String S3 = "AWS_ENDPOINT_URL_S3";
-  private static final String SECRETS_MANAGER = "AWS_ENDPOINT_URL_SECRETS_MANAGER";
+  private static final String DEFAULT_URL_VARIABLE = "AWS_ENDPOINT_URL";
+  private static final String S3_URL_VARIABLE = "AWS_ENDPOINT_URL_S3";
+  private static final String SECRETS_MANAGER_URL_VARIABLE = "AWS_ENDPOINT_URL_SECRETS_MANAGER";
 
   /**
    * Reads the endpoint variables in place of the SDK, if one of them is set to an empty string. In
@@ -26,7 +26,7 @@ public record AwsEndpoints(Optional<URI> s3, Optional<URI> secretsManager) {
    * variables itself.
    */
   public static AwsEndpoints overrideSdkIfBlank(Environment environment) {
-    if (Stream.of(ALL, S3, SECRETS_MANAGER)
+    if (Stream.of(DEFAULT_URL_VARIABLE, S3_URL_VARIABLE, SECRETS_MANAGER_URL_VARIABLE)
         .noneMatch(name ->
             environment.variables().containsKey(name) && environment.text(name).isEmpty())) {
       return new AwsEndpoints(Optional.empty(), Optional.empty());
@@ -36,13 +36,13 @@ public record AwsEndpoints(Optional<URI> s3, Optional<URI> secretsManager) {
   }
 
   public static AwsEndpoints read(Environment environment) {
-    Optional<URI> all = address(environment, ALL);
+    Optional<URI> defaultEndpoint = readEndpoint(environment, DEFAULT_URL_VARIABLE);
     return new AwsEndpoints(
-        address(environment, S3).or(() -> all),
-        address(environment, SECRETS_MANAGER).or(() -> all));
+        readEndpoint(environment, S3_URL_VARIABLE).or(() -> defaultEndpoint),
+        readEndpoint(environment, SECRETS_MANAGER_URL_VARIABLE).or(() -> defaultEndpoint));
   }
 
-  private static Optional<URI> address(Environment environment, String name) {
+  private static Optional<URI> readEndpoint(Environment environment, String name) {
     Optional<String> text = environment.text(name);
     Optional<URI> address = text.flatMap(AwsEndpoints::parse);
     if (text.isPresent() && address.isEmpty()) {

@@ -25,12 +25,12 @@ public final class AwsHttpClients {
    */
   static Apache5HttpClient.Builder builder(Map<String, String> variables) {
     Environment environment = new Environment(variables, new InputProblems());
-    ProxySettings http = ProxySettings.read(environment, "HTTP_PROXY");
-    ProxySettings https = ProxySettings.read(environment);
-    if (https.proxy().isEmpty()) {
-      https = http;
+    ProxySettings httpProxy = ProxySettings.read(environment, "HTTP_PROXY");
+    ProxySettings httpsProxy = ProxySettings.read(environment);
+    if (httpsProxy.proxy().isEmpty()) {
+      httpsProxy = httpProxy;
     }
-    if (https.proxy().isEmpty()) {
+    if (httpsProxy.proxy().isEmpty()) {
       // No proxy variable is set. Keep the SDK's defaults, which also read proxies from Java's
       // system properties.
       return Apache5HttpClient.builder();
@@ -41,7 +41,7 @@ public final class AwsHttpClients {
                 .useEnvironmentVariableValues(false)
                 .useSystemPropertyValues(false)
                 .build())
-        .httpRoutePlanner(new ProxyRoutes(https, http))
-        .credentialsProvider(ProxyRoutes.credentials(https, http));
+        .httpRoutePlanner(new ProxyRoutes(httpsProxy, httpProxy))
+        .credentialsProvider(ProxyRoutes.credentialsProvider(httpsProxy, httpProxy));
   }
 }

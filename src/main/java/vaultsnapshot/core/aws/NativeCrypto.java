@@ -30,11 +30,11 @@ public final class NativeCrypto {
 
   /** Returns whether the provider is installed, and its native library works. */
   public static boolean isActive() {
-    return provider().startsWith(AmazonCorrettoCryptoProvider.PROVIDER_NAME);
+    return describeProvider().startsWith(AmazonCorrettoCryptoProvider.PROVIDER_NAME);
   }
 
   /** Returns the name and version of the provider that computes SHA-256. */
-  public static String provider() {
+  public static String describeProvider() {
     try {
       Provider provider = MessageDigest.getInstance("SHA-256").getProvider();
       return provider.getName() + " " + provider.getVersionStr();
@@ -49,7 +49,7 @@ public final class NativeCrypto {
    */
   private static final class WithoutKeyAgreement extends Provider {
     /** The first three process bulk data. Without the others, a cold start takes more CPU time. */
-    private static final Set<String> TYPES =
+    private static final Set<String> DELEGATED_SERVICE_TYPES =
         Set.of(
             "MessageDigest",
             "Cipher",
@@ -59,22 +59,22 @@ public final class NativeCrypto {
             "KeyPairGenerator",
             "SecureRandom");
 
-    private final Provider complete;
+    private final Provider delegate;
 
-    WithoutKeyAgreement(Provider complete) {
-      super(complete.getName(), complete.getVersionStr(), complete.getInfo());
-      this.complete = complete;
+    WithoutKeyAgreement(Provider delegate) {
+      super(delegate.getName(), delegate.getVersionStr(), delegate.getInfo());
+      this.delegate = delegate;
     }
 
     @Override
     public @Nullable Service getService(String type, String algorithm) {
-      return TYPES.contains(type) ? complete.getService(type, algorithm) : null;
+      return DELEGATED_SERVICE_TYPES.contains(type) ? delegate.getService(type, algorithm) : null;
     }
 
     @Override
     public Set<Service> getServices() {
-      return complete.getServices().stream()
-          .filter(service -> TYPES.contains(service.getType()))
+      return delegate.getServices().stream()
+          .filter(service -> DELEGATED_SERVICE_TYPES.contains(service.getType()))
           .collect(Collectors.toUnmodifiableSet());
     }
   }

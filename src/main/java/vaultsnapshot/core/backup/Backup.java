@@ -57,13 +57,13 @@ public final class Backup {
     RunContext run = new RunContext(dependencies, request, deadline, cleanUpDeadline);
     RunState state = new RunState(run);
     try {
-      RepeatedEvent repeated = new RepeatedEvent(run, state);
-      Optional<Receipt> earlier = repeated.findEarlierAttempt();
-      if (earlier.isEmpty()) {
-        return backUp(run, state, repeated);
+      RepeatedEvent repeatedEvent = new RepeatedEvent(run, state);
+      Optional<Receipt> earlierReceipt = repeatedEvent.findEarlierReceipt();
+      if (earlierReceipt.isEmpty()) {
+        return backUp(run, state, repeatedEvent);
       }
-      tagOldSnapshots(run, state.stages());
-      return earlier.get();
+      tagOldSnapshots(run, state.stageTimer());
+      return earlierReceipt.get();
     } catch (IOException | RuntimeException failure) {
       throw state.toException(failure);
     } catch (InterruptedException interruption) {
@@ -71,36 +71,38 @@ public final class Backup {
     }
   }
 
-  private Receipt backUp(RunContext run, RunState state, RepeatedEvent repeated)
+  private Receipt backUp(RunContext run, RunState state, RepeatedEvent repeatedEvent)
       throws IOException, InterruptedException {
-    StageTimer stages = state.stages();
-    Optional<BucketObject> previous =
-        stages.callStage(BackupStage.PREVIOUS_SNAPSHOT, () -> findPreviousSnapshot(run));
-    ClusterSecret secret = readCredentials(run, stages);
+    StageTimer stageTimer = state.stageTimer();
+    Optional<BucketObject> previousSnapshot =
+        stageTimer.callStage(BackupStage.PREVIOUS_SNAPSHOT, () -> findPreviousSnapshot(run));
+    ClusterSecret secret = readCredentials(run, stageTimer);
     try (VaultClient vault = dependencies.connect(secret, run.deadline())) {
-      Transfer transfer = new Transfer(run, state, vault, secret.login(), previous);
-      Receipt receipt = repeated.storeOnce(vault, () -> writeReceipt(run, state, transfer.run()));
-      tagOldSnapshots(run, stages);
+      Transfer transfer = new Transfer(run, state, vault, secret.login(), previousSnapshot);
+      Receipt receipt =
+          repeatedEvent.storeOnce(vault, () -> writeReceipt(run, state, transfer.run()));
+      tagOldSnapshots(run, stageTimer);
       return receipt;
     }
   }
 
-  private ClusterSecret readCredentials(RunContext run, StageTimer stages)
+  private ClusterSecret readCredentials(RunContext run, StageTimer stageTimer)
       throws IOException, InterruptedException {
     ClusterSecret secret =
-        stages.callStage(
-            BackupStage.CREDENTIALS, () -> dependencies.secrets().read(run.deadline()));
-    secret.warning().ifPresent(log::warn);
+        stageTimer.callStage(
+            BackupStage.CREDENTIALS, () -> dependencies.secretSource().read(run.deadline()));
+    secret.unknownKeysWarning().ifPresent(log::warn);
     secret.ignoredSettings().caWarnings().forEach(log::warn);
     return secret;
   }
 
   private Receipt writeReceipt(RunContext run, RunState state, CommittedSnapshot snapshot)
       throws IOException, InterruptedException {
-    ReceiptWriter receipts = new ReceiptWriter(run, state, run.name());
-    Receipt receipt = state.stages().callStage(BackupStage.RECEIPT, () -> receipts.write(snapshot));
-    state.record(RunState.Stored.WITH_RECEIPT);
-    warnings.warnOfUnknownContentOrClusterChange(receipt);
+    ReceiptWriter receiptWriter = new ReceiptWriter(run, state, run.snapshotName());
+    Receipt receipt =
+        state.stageTimer().callStage(BackupStage.RECEIPT, () -> receiptWriter.write(snapshot));
+    state.recordOutcome(RunState.StorageOutcome.WITH_RECEIPT);
+    warnings.warnOfReceiptAnomalies(receipt);
     return receipt;
   }
 
@@ -109,42 +111,44 @@ public final class Backup {
    * backup succeeds even if this lookup fails.
    */
   private Optional<BucketObject> findPreviousSnapshot(RunContext run) throws InterruptedException {
-    Instant limit = run.now().plus(PREVIOUS_SNAPSHOT_TIMEOUT);
+    Instant lookupDeadline = run.now().plus(PREVIOUS_SNAPSHOT_TIMEOUT);
     SnapshotCatalog catalog =
-        run.catalog().withDeadline(limit.isBefore(run.deadline()) ? limit : run.deadline());
+        run.catalog()
+            .withDeadline(
+                lookupDeadline.isBefore(run.deadline()) ? lookupDeadline : run.deadline());
     try {
       List<ListedSnapshot> snapshots = catalog.list();
       return snapshots.isEmpty() ? Optional.empty() : catalog.find(snapshots.getFirst().name());
     } catch (IOException | RuntimeException failure) {
-      warnings.previousSnapshotUnreadable(failure);
+      warnings.warnPreviousSnapshotUnreadable(failure);
       return Optional.empty();
     }
   }
 
   /** Tags old snapshots for expiration. The backup succeeds even if this fails. */
-  private void tagOldSnapshots(RunContext run, StageTimer stages) throws InterruptedException {
-    if (dependencies.settings().samLocal()) {
+  private void tagOldSnapshots(RunContext run, StageTimer stageTimer) throws InterruptedException {
+    if (dependencies.settings().isSamLocal()) {
       log.info("A local run lets no snapshots expire.");
       return;
     }
     if (run.storage().retentionDays().isEmpty()) {
-      warnings.retentionUnknown();
+      warnings.logRetentionUnknown();
     }
     try {
-      int tagged =
-          stages.callStage(
+      int taggedCount =
+          stageTimer.callStage(
               BackupStage.RETENTION, () -> new RetentionTagger(run.catalog()).tagExpired());
-      if (tagged > 0) {
-        log.info("Old snapshots tagged, so that they expire", field("count", tagged));
+      if (taggedCount > 0) {
+        log.info("Old snapshots tagged, so that they expire", field("count", taggedCount));
       }
     } catch (BucketException failure) {
       if (dependencies.isInCli() && failure.status() == 403) {
-        warnings.taggingDeniedToUser(failure);
+        warnings.warnTaggingDeniedToUser(failure);
       } else {
-        warnings.taggingFailed(failure);
+        warnings.warnTaggingFailed(failure);
       }
     } catch (IOException | RuntimeException failure) {
-      warnings.taggingFailed(failure);
+      warnings.warnTaggingFailed(failure);
     }
   }
 }

@@ -11,10 +11,10 @@ import vaultsnapshot.core.telemetry.Log;
 
 /** Words and logs the problems that don't stop a backup. */
 record BackupWarnings(Log log) {
-  private static final String NOT_ALL_TAGGED =
+  private static final String TAGGING_INCOMPLETE_MESSAGE =
       "Not all old snapshots could be tagged. They are kept until a later backup tags them.";
 
-  void previousSnapshotUnreadable(Exception failure) {
+  void warnPreviousSnapshotUnreadable(Exception failure) {
     log.warn(
         "The previous snapshot can't be read, so a change of the cluster isn't noticed.",
         failure,
@@ -22,16 +22,16 @@ record BackupWarnings(Log log) {
             "Skipped the check that this backup comes from the same cluster as the last one, because the last snapshot can't be read. Retention isn't affected, because snapshots are compared again before they expire."));
   }
 
-  void retentionUnknown() {
+  void logRetentionUnknown() {
     log.info(
         "This run lets no scheduled snapshots expire, because RETENTION_DAYS isn't set. Only the function needs it, and gets it from the current template.",
         explanation(
             "Skipped tagging old snapshots for expiration. This is normal for the CLI. In Lambda, deploy the current template, which sets RETENTION_DAYS."));
   }
 
-  void taggingFailed(Exception failure) {
+  void warnTaggingFailed(Exception failure) {
     log.warn(
-        NOT_ALL_TAGGED,
+        TAGGING_INCOMPLETE_MESSAGE,
         failure,
         explanation(
             "The backup is stored, but some old snapshots couldn't be tagged for expiration. S3 keeps them until a later backup succeeds in tagging them."));
@@ -41,15 +41,15 @@ record BackupWarnings(Log log) {
    * Reports S3's own error without the usual advice to allow the request. A role that may set any
    * tag can expire every snapshot, so the policy for outages withholds that on purpose.
    */
-  void taggingDeniedToUser(BucketException failure) {
+  void warnTaggingDeniedToUser(BucketException failure) {
     log.warn(
-        NOT_ALL_TAGGED,
+        TAGGING_INCOMPLETE_MESSAGE,
         Objects.requireNonNull(failure.getCause()),
         explanation(
             "The backup is stored, but your AWS credentials may not tag old snapshots for expiration. They don't need to if the backup function runs, because it tags them too."));
   }
 
-  void tokenNotRevoked(String reason) {
+  void warnTokenNotRevoked(String reason) {
     log.warn(
         "The token couldn't be revoked and stays valid until its lease ends",
         explanation(
@@ -57,7 +57,7 @@ record BackupWarnings(Log log) {
         field("reason", reason));
   }
 
-  void tokenNotRenewed(String reason) {
+  void warnTokenNotRenewed(String reason) {
     log.warn(
         "The Vault token couldn't be renewed. Backups with it stop when it expires",
         explanation(
@@ -65,7 +65,7 @@ record BackupWarnings(Log log) {
         field("reason", reason));
   }
 
-  void warnOfUnknownContentOrClusterChange(Receipt receipt) {
+  void warnOfReceiptAnomalies(Receipt receipt) {
     List<String> unknownContent = receipt.content().unknownContent();
     if (!unknownContent.isEmpty()) {
       log.warn(

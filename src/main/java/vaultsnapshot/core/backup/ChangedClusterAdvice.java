@@ -14,18 +14,21 @@ public final class ChangedClusterAdvice {
    * Returns a failure with better advice than Vault's refusal has, or empty unless the node belongs
    * to another cluster than the newest snapshot.
    */
-  public static Optional<VaultException> explain(
-      VaultException refusal, ActiveNode node, Optional<BucketObject> newest) {
-    Optional<String> otherId =
-        newest.flatMap(BucketObject::clusterId).filter(id -> !id.equals(node.clusterId()));
-    if (refusal.canRetry() || otherId.isEmpty()) {
+  public static Optional<VaultException> explainIfClusterChanged(
+      VaultException refusal, ActiveNode node, Optional<BucketObject> newestSnapshot) {
+    Optional<String> otherClusterId =
+        newestSnapshot.flatMap(BucketObject::clusterId).filter(id -> !id.equals(node.clusterId()));
+    if (refusal.canRetry() || otherClusterId.isEmpty()) {
       return Optional.empty();
     }
     return refusal
         .messageWithoutAdvice()
-        .map(observed ->
+        .map(refusalMessage ->
             new VaultException(
                 "%s. This cluster's ID (%s) differs from the last snapshot's (%s). Check VAULT_ADDR (the stack parameter VaultAddr). If the cluster was wiped and initialized again, follow docs/outage/cluster-lost.md"
-                    .formatted(observed, node.clusterId(), Printable.escapeLine(otherId.get()))));
+                    .formatted(
+                        refusalMessage,
+                        node.clusterId(),
+                        Printable.escapeLine(otherClusterId.get()))));
   }
 }

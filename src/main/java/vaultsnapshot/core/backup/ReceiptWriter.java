@@ -21,7 +21,7 @@ record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
    * The delay between checks for a missing receipt. Another run may have stored the snapshot just
    * now, and may still be writing its receipt.
    */
-  private static final Duration WAIT_FOR_OTHER_RUN = Duration.ofSeconds(1);
+  private static final Duration RECEIPT_POLL_INTERVAL = Duration.ofSeconds(1);
 
   private static final int MAX_WAITS = 3;
 
@@ -30,11 +30,11 @@ record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
     Receipt receipt =
         Receipt.of(
             name,
-            snapshot.stored(),
+            snapshot.bucketObject(),
             snapshot.content(),
             state.attempts(),
-            state.revocation().flatMap(ReceiptWriter::tokenRevoked),
-            state.stages().durations());
+            state.sessionEndResult().flatMap(ReceiptWriter::tokenRevoked),
+            state.stageTimer().durations());
     put(receipt, run.catalog().withDeadline(run.cleanUpDeadline()));
     return receipt;
   }
@@ -50,15 +50,15 @@ record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
 
   /** Returns the receipt that an earlier run wrote. If there is none, rebuilds and writes it. */
   Receipt findOrRebuild() throws IOException, InterruptedException {
-    for (int waits = 0; ; waits++) {
+    for (int waitCount = 0; ; waitCount++) {
       Optional<Receipt> receipt = run.catalog().findReceipt(name);
       if (receipt.isPresent()) {
-        return receipt.get().with(ReceiptStatus.ALREADY_STORED);
+        return receipt.get().withStatus(ReceiptStatus.ALREADY_STORED);
       }
-      if (waits == MAX_WAITS) {
+      if (waitCount == MAX_WAITS) {
         return rebuild();
       }
-      run.dependencies().sleeper().sleep(WAIT_FOR_OTHER_RUN);
+      run.dependencies().sleeper().sleep(RECEIPT_POLL_INTERVAL);
     }
   }
 
@@ -72,8 +72,9 @@ record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
       catalog.putReceipt(name, receipt.toJson());
     } catch (BucketException failure) {
       try {
-        Optional<String> found = catalog.findReceipt(name).map(its -> its.object().sha256());
-        if (found.equals(Optional.of(receipt.object().sha256()))) {
+        Optional<String> storedSha256 =
+            catalog.findReceipt(name).map(storedReceipt -> storedReceipt.object().sha256());
+        if (storedSha256.equals(Optional.of(receipt.object().sha256()))) {
           return;
         }
       } catch (IOException unreadable) {
@@ -84,7 +85,7 @@ record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
   }
 
   private ExplainedException deletedSnapshotError() {
-    state.record(RunState.Stored.UNUSABLE);
+    state.recordOutcome(RunState.StorageOutcome.UNUSABLE);
     return new ExplainedException(
         "This event repeats an earlier backup, whose snapshot %s has just been deleted from S3. To take a new backup, run 'vault-snapshot backup'."
             .formatted(name.key()));
@@ -92,23 +93,28 @@ record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
 
   private Receipt rebuild() throws IOException, InterruptedException {
     SnapshotCatalog catalog = run.catalog();
-    BucketObject version = catalog.find(name).orElseThrow(() -> deletedSnapshotError());
+    BucketObject objectVersion = catalog.find(name).orElseThrow(() -> deletedSnapshotError());
     LongConsumer onBytes =
-        run.dependencies().progress().forStage(BackupStage.READ_BACK.label(), version.sizeBytes());
+        run.dependencies()
+            .progressListener()
+            .forStage(BackupStage.READ_BACK.label(), objectVersion.sizeBytes());
     VerifiedSnapshot snapshot;
     try {
       snapshot =
-          state.stages().callStage(BackupStage.READ_BACK, () -> catalog.verify(version, onBytes));
+          state
+              .stageTimer()
+              .callStage(BackupStage.READ_BACK, () -> catalog.verify(objectVersion, onBytes));
     } catch (DamagedArchiveException damaged) {
-      state.record(RunState.Stored.UNUSABLE);
+      state.recordOutcome(RunState.StorageOutcome.UNUSABLE);
       throw new ExplainedException(
           "An earlier attempt at this backup left an unusable snapshot in S3. %s: %s. Delete that snapshot, then invoke the function with {} to take a new one. Later backups aren't affected"
               .formatted(name.key(), damaged.getMessage()),
           damaged);
     }
     Receipt receipt =
-        Receipt.of(name, version, snapshot, 1, Optional.empty(), state.stages().durations());
+        Receipt.of(
+            name, objectVersion, snapshot, 1, Optional.empty(), state.stageTimer().durations());
     put(receipt, catalog);
-    return receipt.with(ReceiptStatus.ALREADY_STORED);
+    return receipt.withStatus(ReceiptStatus.ALREADY_STORED);
   }
 }

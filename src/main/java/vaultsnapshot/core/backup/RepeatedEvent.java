@@ -21,8 +21,8 @@ final class RepeatedEvent {
   private final RunContext run;
   private final RunState state;
 
-  /** The object that {@link #findEarlierAttempt} found under this run's S3 key. */
-  private Optional<BucketObject> stored = Optional.empty();
+  /** The object that {@link #findEarlierReceipt} found under this run's S3 key. */
+  private Optional<BucketObject> existingObject = Optional.empty();
 
   RepeatedEvent(RunContext run, RunState state) {
     this.run = run;
@@ -30,32 +30,37 @@ final class RepeatedEvent {
   }
 
   /** Returns the receipt of an earlier attempt at this backup, without contacting Vault. */
-  Optional<Receipt> findEarlierAttempt() throws IOException, InterruptedException {
-    SnapshotName named = run.nameAtOldEventTime().orElse(run.name());
-    if (state.stages().callStage(BackupStage.LOOKUP, () -> needsOnlyAReceipt(named))) {
-      return Optional.of(useExisting(named));
+  Optional<Receipt> findEarlierReceipt() throws IOException, InterruptedException {
+    SnapshotName nameAtEventTime = run.nameAtOldEventTime().orElse(run.snapshotName());
+    if (state
+        .stageTimer()
+        .callStage(BackupStage.LOOKUP, () -> isOldAndLacksReceipt(nameAtEventTime))) {
+      return Optional.of(findOrRebuildReceipt(nameAtEventTime));
     }
-    stored = state.stages().callStage(BackupStage.LOOKUP, () -> run.catalog().find(run.name()));
+    existingObject =
+        state
+            .stageTimer()
+            .callStage(BackupStage.LOOKUP, () -> run.catalog().find(run.snapshotName()));
     // Lambda retries a failed event with the same request ID. A snapshot with this ID therefore
     // comes from an earlier attempt at this backup, and its cluster needs no check.
-    return stored.flatMap(BucketObject::runId).equals(Optional.of(run.requestId()))
-        ? Optional.of(useExisting(run.name()))
+    return existingObject.flatMap(BucketObject::runId).equals(Optional.of(run.requestId()))
+        ? Optional.of(findOrRebuildReceipt(run.snapshotName()))
         : Optional.empty();
   }
 
   /**
-   * Returns the receipt from {@code store}, unless another run has stored the snapshot before or
-   * meanwhile. Call {@link #findEarlierAttempt} first.
+   * Returns the receipt from {@code storeSnapshot}, unless another run has stored the snapshot
+   * before or meanwhile. Call {@link #findEarlierReceipt} first.
    */
-  Receipt storeOnce(VaultClient vault, Task<Receipt> store)
+  Receipt storeOnce(VaultClient vault, Task<Receipt> storeSnapshot)
       throws IOException, InterruptedException {
-    if (stored.isPresent()) {
-      return useExistingOfThisCluster(stored.get(), vault);
+    if (existingObject.isPresent()) {
+      return reuseSnapshotOfSameCluster(existingObject.get(), vault);
     }
     try {
-      return store.run();
+      return storeSnapshot.run();
     } catch (AlreadyCommittedException conflict) {
-      return useExistingOfThisCluster(conflict.existing(), vault);
+      return reuseSnapshotOfSameCluster(conflict.existing(), vault);
     }
   }
 
@@ -64,36 +69,38 @@ final class RepeatedEvent {
    * to resend such an event. The run then writes only the receipt and doesn't contact Vault, so
    * this works even if the cluster has been rebuilt since.
    */
-  private boolean needsOnlyAReceipt(SnapshotName named) throws IOException, InterruptedException {
-    return Duration.between(named.scheduledAt(), run.now()).compareTo(Backup.MAX_RUN_TIME) > 0
-        && run.catalog().find(named).isPresent()
-        && run.catalog().bucket().readText(named.receiptKey()).isEmpty();
+  private boolean isOldAndLacksReceipt(SnapshotName nameAtEventTime)
+      throws IOException, InterruptedException {
+    return Duration.between(nameAtEventTime.scheduledAt(), run.now()).compareTo(Backup.MAX_RUN_TIME)
+            > 0
+        && run.catalog().find(nameAtEventTime).isPresent()
+        && run.catalog().bucket().readText(nameAtEventTime.receiptKey()).isEmpty();
   }
 
   /**
    * Returns the receipt of a snapshot that another run has stored under this run's S3 key. Fails if
    * that snapshot comes from another cluster.
    */
-  private Receipt useExistingOfThisCluster(BucketObject existing, VaultClient vault)
+  private Receipt reuseSnapshotOfSameCluster(BucketObject snapshotObject, VaultClient vault)
       throws IOException, InterruptedException {
     ActiveNode node =
-        state.stages().callStage(BackupStage.ACTIVE_NODE, () -> run.findActiveNode(vault));
-    if (!existing.clusterId().equals(Optional.of(node.clusterId()))) {
-      state.record(RunState.Stored.UNUSABLE);
+        state.stageTimer().callStage(BackupStage.ACTIVE_NODE, () -> run.findActiveNode(vault));
+    if (!snapshotObject.clusterId().equals(Optional.of(node.clusterId()))) {
+      state.recordOutcome(RunState.StorageOutcome.UNUSABLE);
       throw new ExplainedException(
           "This cluster wasn't backed up, because another cluster's snapshot already has the same S3 key. Give each cluster in the bucket its own CLUSTER_NAME (the stack parameter ClusterName). %s comes from %s, not from this cluster at %s (ID %s)"
               .formatted(
-                  run.storage().location(existing.key()),
-                  ObjectMetadata.describeCluster(existing),
+                  run.storage().s3Url(snapshotObject.key()),
+                  ObjectMetadata.describeCluster(snapshotObject),
                   node.address(),
                   node.clusterId()));
     }
-    return useExisting(run.name());
+    return findOrRebuildReceipt(run.snapshotName());
   }
 
-  private Receipt useExisting(SnapshotName name) throws IOException, InterruptedException {
-    state.record(RunState.Stored.EXISTING);
-    ReceiptWriter receipts = new ReceiptWriter(run, state, name);
-    return state.stages().callStage(BackupStage.RECEIPT, receipts::findOrRebuild);
+  private Receipt findOrRebuildReceipt(SnapshotName name) throws IOException, InterruptedException {
+    state.recordOutcome(RunState.StorageOutcome.EXISTING);
+    ReceiptWriter receiptWriter = new ReceiptWriter(run, state, name);
+    return state.stageTimer().callStage(BackupStage.RECEIPT, receiptWriter::findOrRebuild);
   }
 }

@@ -28,13 +28,13 @@ public record RunContext(
   private static final Duration MAX_REVOCATION_TIME = Duration.ofSeconds(10);
 
   /** Returns the name of the snapshot to store. */
-  public SnapshotName name() {
+  public SnapshotName snapshotName() {
     return nameAt(request.scheduledAt());
   }
 
   /**
    * Returns the snapshot name for the event's original time, if the event is more than a day old.
-   * For such an event, {@link #name} has the current time instead.
+   * For such an event, {@link #snapshotName} has the current time instead.
    */
   Optional<SnapshotName> nameAtOldEventTime() {
     return request.oldEventTime().map(this::nameAt);
@@ -67,8 +67,8 @@ public record RunContext(
    * @throws VaultException if the cluster has none for longer than an election takes
    */
   ActiveNode findActiveNode(VaultClient vault) throws IOException, InterruptedException {
-    ElectionWait wait = new ElectionWait(dependencies.clock(), dependencies.sleeper());
-    return wait.forBackup(vault, dependencies.log(), deadline);
+    ElectionWait electionWait = new ElectionWait(dependencies.clock(), dependencies.sleeper());
+    return electionWait.findActiveNodeForBackup(vault, dependencies.log(), deadline);
   }
 
   /** Returns the deadline for revoking the Vault token, which leaves time to write the receipt. */
@@ -77,7 +77,8 @@ public record RunContext(
   }
 
   static Instant revocationDeadline(Instant now, Instant cleanUpDeadline) {
-    Duration half = Duration.between(now, cleanUpDeadline).dividedBy(2);
-    return now.plus(half.compareTo(MAX_REVOCATION_TIME) < 0 ? half : MAX_REVOCATION_TIME);
+    Duration halfOfTimeLeft = Duration.between(now, cleanUpDeadline).dividedBy(2);
+    return now.plus(
+        halfOfTimeLeft.compareTo(MAX_REVOCATION_TIME) < 0 ? halfOfTimeLeft : MAX_REVOCATION_TIME);
   }
 }

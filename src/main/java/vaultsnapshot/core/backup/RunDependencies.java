@@ -31,11 +31,11 @@ import vaultsnapshot.core.vault.login.VaultToken;
  */
 public record RunDependencies(
     Settings settings,
-    SecretSource secrets,
+    SecretSource secretSource,
     SnapshotCatalog catalog,
     PartBuffers buffers,
     Log log,
-    ProgressListener progress,
+    ProgressListener progressListener,
     InstantSource clock,
     Sleeper sleeper,
     Path temporaryDirectory) {
@@ -43,20 +43,20 @@ public record RunDependencies(
    * How long a request waits when one of Vault's rate limit quotas rejects it. Short enough to
    * report a persistent 429 within the setup check's time limit.
    */
-  private static final Duration QUOTA_WAIT = Duration.ofSeconds(30);
+  private static final Duration MAX_RATE_LIMIT_WAIT = Duration.ofSeconds(30);
 
   /** Returns whether the CLI runs the backup. The function reads its secret from AWS instead. */
   boolean isInCli() {
-    return secrets instanceof SecretSource.Given;
+    return secretSource instanceof SecretSource.FromEnvironment;
   }
 
   /** Returns a Vault client for the cluster. The caller closes it. */
   public VaultClient connect(ClusterSecret secret, Instant deadline) {
     return new VaultClient(
-            secret.settings(settings.vaultAddresses(), settings.proxy()),
-            AwsIamLoginRequest.withDefaultCredentials(clock),
+            secret.toVaultSettings(settings.vaultAddresses(), settings.proxy()),
+            AwsIamLoginRequest.defaultSigner(clock),
             deadline)
-        .withRateLimitWait(RateLimitWait.upTo(QUOTA_WAIT));
+        .withRateLimitWait(RateLimitWait.upTo(MAX_RATE_LIMIT_WAIT));
   }
 
   /**

@@ -8,13 +8,13 @@ import vaultsnapshot.core.vault.login.SessionEndResult;
 
 /** How far one backup has come. Its receipt reports that, or else its error message. */
 final class RunState {
-  private final StageTimer stages;
-  private final Retries transferAttempts;
-  private Stored stored = Stored.NOTHING;
-  private Optional<SessionEndResult> revocation = Optional.empty();
+  private final StageTimer stageTimer;
+  private final Retries transferRetries;
+  private StorageOutcome storageOutcome = StorageOutcome.NOTHING;
+  private Optional<SessionEndResult> sessionEndResult = Optional.empty();
 
   /** What this run has stored in the S3 bucket so far, as an error message reports it. */
-  enum Stored {
+  enum StorageOutcome {
     NOTHING("Nothing was stored."),
     /**
      * The outcome of the upload's commit is unknown. S3 may complete the commit after this run has
@@ -34,29 +34,29 @@ final class RunState {
 
     private final String message;
 
-    Stored(String message) {
+    StorageOutcome(String message) {
       this.message = message;
     }
   }
 
   RunState(RunContext run) {
     RunDependencies dependencies = run.dependencies();
-    stages = new StageTimer(dependencies.clock(), dependencies.log());
-    transferAttempts =
+    stageTimer = new StageTimer(dependencies.clock(), dependencies.log());
+    transferRetries =
         new Retries(
-            Retries.FOR_SNAPSHOTS,
+            Retries.SNAPSHOT_DELAYS,
             dependencies.clock(),
             dependencies.sleeper(),
             dependencies.log(),
             run.deadline());
   }
 
-  StageTimer stages() {
-    return stages;
+  StageTimer stageTimer() {
+    return stageTimer;
   }
 
-  void record(Stored now) {
-    stored = now;
+  void recordOutcome(StorageOutcome outcome) {
+    storageOutcome = outcome;
   }
 
   /**
@@ -64,38 +64,38 @@ final class RunState {
    * which the receipt reports.
    */
   <T> T runWithRetries(Task<T> transfer) throws IOException, InterruptedException {
-    return transferAttempts.run(transfer);
+    return transferRetries.run(transfer);
   }
 
   int attempts() {
-    return transferAttempts.attempts();
+    return transferRetries.attempts();
   }
 
-  void recordRevocation(SessionEndResult result) {
-    revocation = Optional.of(result);
+  void recordSessionEnd(SessionEndResult result) {
+    sessionEndResult = Optional.of(result);
   }
 
   /** Returns how the Vault session ended; empty until it has. */
-  Optional<SessionEndResult> revocation() {
-    return revocation;
+  Optional<SessionEndResult> sessionEndResult() {
+    return sessionEndResult;
   }
 
   /** Returns an exception that says what failed and what is stored now. */
   BackupException toException(Exception cause) {
-    return new BackupException(stages.stage().label(), describe(), cause);
+    return new BackupException(stageTimer.currentStage().label(), describeOutcome(), cause);
   }
 
   /** Returns an exception that says what was interrupted and what is stored now. */
   InterruptedException toInterruptedException(InterruptedException cause) {
-    InterruptedException explained =
+    InterruptedException interruption =
         new InterruptedException(
             "The backup was interrupted in stage '%s'. %s"
-                .formatted(stages.stage().label(), describe()));
-    explained.initCause(cause);
-    return explained;
+                .formatted(stageTimer.currentStage().label(), describeOutcome()));
+    interruption.initCause(cause);
+    return interruption;
   }
 
-  private String describe() {
-    return stored.message + (attempts() > 1 ? " Attempts: " + attempts() + "." : "");
+  private String describeOutcome() {
+    return storageOutcome.message + (attempts() > 1 ? " Attempts: " + attempts() + "." : "");
   }
 }

@@ -18,10 +18,10 @@ final class StageTimer {
   private final InstantSource clock;
   private final Log log;
   private final Map<String, Duration> durations = new LinkedHashMap<>();
-  private BackupStage stage = BackupStage.START;
+  private BackupStage currentStage = BackupStage.START;
 
   /** The innermost stage that is running; empty between stages. */
-  private Optional<BackupStage> running = Optional.empty();
+  private Optional<BackupStage> runningStage = Optional.empty();
 
   StageTimer(InstantSource clock, Log log) {
     this.clock = clock;
@@ -30,13 +30,13 @@ final class StageTimer {
 
   /** Runs a stage, and returns its result. */
   <T> T callStage(BackupStage newStage, Task<T> task) throws IOException, InterruptedException {
-    Optional<BackupStage> outer = enter(newStage);
+    Optional<BackupStage> outerStage = enter(newStage);
     Instant start = clock.instant();
     T result;
     try {
       result = task.run();
     } finally {
-      running = outer;
+      runningStage = outerStage;
     }
     complete(newStage, start);
     return result;
@@ -44,37 +44,37 @@ final class StageTimer {
 
   /** Runs a stage that has no result. */
   void runStage(BackupStage newStage, IoRunnable action) throws IOException, InterruptedException {
-    Optional<BackupStage> outer = enter(newStage);
+    Optional<BackupStage> outerStage = enter(newStage);
     Instant start = clock.instant();
     try {
       action.run();
     } finally {
-      running = outer;
+      runningStage = outerStage;
     }
     complete(newStage, start);
   }
 
   /** Returns the stage that was running before. */
   private Optional<BackupStage> enter(BackupStage newStage) {
-    Optional<BackupStage> outer = running;
-    running = Optional.of(newStage);
-    stage = newStage;
-    return outer;
+    Optional<BackupStage> outerStage = runningStage;
+    runningStage = Optional.of(newStage);
+    currentStage = newStage;
+    return outerStage;
   }
 
-  private void complete(BackupStage completed, Instant start) {
-    stage = running.orElse(completed);
+  private void complete(BackupStage completedStage, Instant start) {
+    currentStage = runningStage.orElse(completedStage);
     Duration duration = Duration.between(start, clock.instant());
-    durations.merge(completed.label(), duration, Duration::plus);
+    durations.merge(completedStage.label(), duration, Duration::plus);
     log.info(
         "Stage completed",
-        field("stage", completed.label()),
+        field("stage", completedStage.label()),
         field("durationMs", duration.toMillis()));
   }
 
   /** Returns the stage that is running, or the stage that failed. */
-  BackupStage stage() {
-    return stage;
+  BackupStage currentStage() {
+    return currentStage;
   }
 
   /**

@@ -38,10 +38,10 @@ import vaultsnapshot.core.vault.login.VaultToken;
 final class Transfer {
   private final RunContext run;
   private final RunState state;
-  private final StageTimer stages;
+  private final StageTimer stageTimer;
   private final VaultClient vault;
   private final Login login;
-  private final Optional<BucketObject> previous;
+  private final Optional<BucketObject> previousSnapshot;
 
   /**
    * The Vault session that all attempts share, because an AppRole secret ID may be valid for one
@@ -52,27 +52,27 @@ final class Transfer {
   /**
    * Creates a transfer, to be run once.
    *
-   * @param previous the newest snapshot in the bucket
+   * @param previousSnapshot the newest snapshot in the bucket
    */
   Transfer(
       RunContext run,
       RunState state,
       VaultClient vault,
       Login login,
-      Optional<BucketObject> previous) {
+      Optional<BucketObject> previousSnapshot) {
     this.run = run;
     this.state = state;
-    this.stages = state.stages();
+    this.stageTimer = state.stageTimer();
     this.vault = vault;
     this.login = login;
-    this.previous = previous;
+    this.previousSnapshot = previousSnapshot;
   }
 
   /** Tries until the snapshot is stored. Revokes the token even if all attempts fail. */
   CommittedSnapshot run() throws IOException, InterruptedException {
     try {
       return switch (run.dependencies().settings().staging()) {
-        case STREAM -> state.runWithRetries(this::stream);
+        case STREAM -> state.runWithRetries(this::transferByStreaming);
         case TMP -> transferThroughFile();
       };
     } finally {
@@ -81,11 +81,11 @@ final class Transfer {
   }
 
   /** Verifies and uploads the snapshot while it is being downloaded. */
-  private CommittedSnapshot stream() throws IOException, InterruptedException {
+  private CommittedSnapshot transferByStreaming() throws IOException, InterruptedException {
     try (Download download = startDownload();
         SnapshotUpload upload = startUpload(download)) {
       VerifiedSnapshot snapshot =
-          runStage(
+          callStageWithDeadline(
               BackupStage.TRANSFER,
               () -> verifyAndUpload(download, upload),
               download.body()::abort);
@@ -96,18 +96,18 @@ final class Transfer {
 
   private VerifiedSnapshot verifyAndUpload(Download download, SnapshotUpload upload)
       throws IOException, InterruptedException {
-    VerifiedSnapshot verified =
+    VerifiedSnapshot verifiedSnapshot =
         ArchiveVerifier.verify(new CopyingInputStream(bodyWithProgress(download), upload));
     upload.sendRemainingParts();
-    return verified;
+    return verifiedSnapshot;
   }
 
   /** Downloads the snapshot to a file first. If the upload fails, only the upload is repeated. */
   private CommittedSnapshot transferThroughFile() throws IOException, InterruptedException {
     try (StagedFile file = StagedFile.createIn(run.dependencies().temporaryDirectory())) {
-      StagedSnapshot staged = state.runWithRetries(() -> downloadTo(file));
-      stages.runStage(BackupStage.REVOKE, this::endSession);
-      return state.runWithRetries(() -> uploadFile(staged));
+      StagedSnapshot stagedSnapshot = state.runWithRetries(() -> downloadTo(file));
+      stageTimer.runStage(BackupStage.REVOKE, this::endSession);
+      return state.runWithRetries(() -> uploadFile(stagedSnapshot));
     }
   }
 
@@ -115,7 +115,7 @@ final class Transfer {
     file.clear();
     Download download = startDownload();
     try (download) {
-      runStage(
+      callStageWithDeadline(
           BackupStage.DOWNLOAD,
           () -> bodyWithProgress(download).transferTo(file),
           download.body()::abort);
@@ -123,24 +123,26 @@ final class Transfer {
     // Verify only after the download. Doing both at once would slow the download, and keep Vault
     // busy for longer.
     VerifiedSnapshot snapshot =
-        runStage(BackupStage.VERIFY, () -> ArchiveVerifier.verify(file.open()), () -> {});
+        callStageWithDeadline(
+            BackupStage.VERIFY, () -> ArchiveVerifier.verify(file.open()), () -> {});
     download.node().requireFresh(snapshot.meta().index());
     return new StagedSnapshot(file, snapshot, download);
   }
 
-  private CommittedSnapshot uploadFile(StagedSnapshot staged)
+  private CommittedSnapshot uploadFile(StagedSnapshot stagedSnapshot)
       throws IOException, InterruptedException {
-    try (SnapshotUpload upload = startUpload(staged.download())) {
-      runStage(BackupStage.UPLOAD, () -> upload(staged, upload), () -> {});
-      return commit(upload, staged.content());
+    try (SnapshotUpload upload = startUpload(stagedSnapshot.download())) {
+      callStageWithDeadline(
+          BackupStage.UPLOAD, () -> sendFileParts(stagedSnapshot, upload), () -> {});
+      return commit(upload, stagedSnapshot.content());
     }
   }
 
   /** Returns the number of bytes uploaded. */
-  private long upload(StagedSnapshot staged, SnapshotUpload upload)
+  private long sendFileParts(StagedSnapshot stagedSnapshot, SnapshotUpload upload)
       throws IOException, InterruptedException {
-    Optional<Long> sizeBytes = Optional.of(staged.content().sizeBytes());
-    long uploadedBytes = withProgress(staged.file().open(), sizeBytes).transferTo(upload);
+    Optional<Long> sizeBytes = Optional.of(stagedSnapshot.content().sizeBytes());
+    long uploadedBytes = withProgress(stagedSnapshot.file().open(), sizeBytes).transferTo(upload);
     upload.sendRemainingParts();
     return uploadedBytes;
   }
@@ -154,28 +156,30 @@ final class Transfer {
       return;
     }
     BackupWarnings warnings = new BackupWarnings(run.dependencies().log());
-    SessionEndResult revocation = session.get().withDeadline(run.revocationDeadline()).end();
-    state.recordRevocation(revocation);
-    switch (revocation) {
+    SessionEndResult sessionEndResult = session.get().withDeadline(run.revocationDeadline()).end();
+    state.recordSessionEnd(sessionEndResult);
+    switch (sessionEndResult) {
       case SessionEndResult.Revoked _, SessionEndResult.NotNeeded _ -> {}
-      case SessionEndResult.Failed failed -> warnings.tokenNotRevoked(failed.reason());
-      case SessionEndResult.NotRenewed notRenewed -> warnings.tokenNotRenewed(notRenewed.reason());
+      case SessionEndResult.Failed failed -> warnings.warnTokenNotRevoked(failed.reason());
+      case SessionEndResult.NotRenewed notRenewed ->
+          warnings.warnTokenNotRenewed(notRenewed.reason());
     }
     session = Optional.empty();
   }
 
   private Download startDownload() throws IOException, InterruptedException {
-    ActiveNode found = stages.callStage(BackupStage.ACTIVE_NODE, () -> run.findActiveNode(vault));
-    VaultSession open =
-        stages.callStage(
+    ActiveNode foundNode =
+        stageTimer.callStage(BackupStage.ACTIVE_NODE, () -> run.findActiveNode(vault));
+    VaultSession openSession =
+        stageTimer.callStage(
             BackupStage.LOGIN,
-            () -> session.isPresent() ? session.get().withActiveNode(found) : logIn(found));
-    session = Optional.of(open);
+            () -> session.isPresent() ? session.get().withActiveNode(foundNode) : logIn(foundNode));
+    session = Optional.of(openSession);
     ActiveNode node =
-        stages.callStage(BackupStage.RAFT_INDEX, () -> vault.requireStillActive(found));
+        stageTimer.callStage(BackupStage.RAFT_INDEX, () -> vault.requireStillActive(foundNode));
     Instant takenAt = run.now();
     SnapshotDownload body =
-        stages.callStage(BackupStage.SNAPSHOT_REQUEST, () -> requestSnapshot(open));
+        stageTimer.callStage(BackupStage.SNAPSHOT_REQUEST, () -> requestSnapshot(openSession));
     return new Download(body, node.withAddress(body.nodeAddress()), takenAt);
   }
 
@@ -183,35 +187,43 @@ final class Transfer {
     try {
       return run.dependencies().logIn(vault, node, login);
     } catch (VaultException failure) {
-      throw ChangedClusterAdvice.explain(failure, node, previous).orElse(failure);
+      throw ChangedClusterAdvice.explainIfClusterChanged(failure, node, previousSnapshot)
+          .orElse(failure);
     }
   }
 
-  private SnapshotDownload requestSnapshot(VaultSession open)
+  private SnapshotDownload requestSnapshot(VaultSession openSession)
       throws VaultException, InterruptedException {
     try {
-      return open.download();
+      return openSession.startDownload();
     } catch (VaultException.PermissionDenied denied) {
       // A stored token needs no login, so this is the first request that can refuse it.
-      throw open.token().kind() == VaultToken.Kind.STORED
-          ? ChangedClusterAdvice.explain(denied, open.node(), previous).orElse(denied)
+      throw openSession.token().kind() == VaultToken.Kind.STORED
+          ? ChangedClusterAdvice.explainIfClusterChanged(
+                  denied, openSession.node(), previousSnapshot)
+              .orElse(denied)
           : denied;
     }
   }
 
   private SnapshotUpload startUpload(Download download) throws IOException, InterruptedException {
-    Optional<RetentionDays> days = run.storage().retentionDays();
+    Optional<RetentionDays> retentionDays = run.storage().retentionDays();
     Map<String, String> metadata =
-        ObjectMetadata.of(
-            run.requestId(), download.node(), download.takenAt(), previous, days, takenBy());
-    return run.catalog().startUpload(run.name(), metadata, run.dependencies().buffers());
+        ObjectMetadata.forNewSnapshot(
+            run.requestId(),
+            download.node(),
+            download.takenAt(),
+            previousSnapshot,
+            retentionDays,
+            takenBy());
+    return run.catalog().startUpload(run.snapshotName(), metadata, run.dependencies().buffers());
   }
 
   private TakenBy takenBy() {
     if (run.dependencies().isInCli()) {
       return TakenBy.CLI;
     }
-    return run.dependencies().settings().samLocal() ? TakenBy.LOCAL : TakenBy.FUNCTION;
+    return run.dependencies().settings().isSamLocal() ? TakenBy.LOCAL : TakenBy.FUNCTION;
   }
 
   /**
@@ -221,15 +233,15 @@ final class Transfer {
   private CommittedSnapshot commit(SnapshotUpload upload, VerifiedSnapshot snapshot)
       throws IOException, InterruptedException {
     try {
-      BucketObject stored =
-          stages.callStage(
+      BucketObject bucketObject =
+          stageTimer.callStage(
               BackupStage.COMMIT,
               () -> upload.commit(snapshot.sizeBytes(), snapshot.crc32c(), run.deadline()));
-      state.record(RunState.Stored.COMMITTED);
-      return new CommittedSnapshot(snapshot, stored);
-    } catch (UnclearCommitException | InterruptedException unanswered) {
-      state.record(RunState.Stored.UNCLEAR);
-      throw unanswered;
+      state.recordOutcome(RunState.StorageOutcome.COMMITTED);
+      return new CommittedSnapshot(snapshot, bucketObject);
+    } catch (UnclearCommitException | InterruptedException unclearOutcome) {
+      state.recordOutcome(RunState.StorageOutcome.UNCLEAR);
+      throw unclearOutcome;
     }
   }
 
@@ -238,10 +250,10 @@ final class Transfer {
    *
    * @param abort an action that unblocks a pending read when the deadline passes
    */
-  private <T> T runStage(BackupStage stage, Callable<T> call, Runnable abort)
+  private <T> T callStageWithDeadline(BackupStage stage, Callable<T> call, Runnable abort)
       throws IOException, InterruptedException {
     try {
-      return stages.callStage(stage, () -> BoundedCall.run(call, run.deadline(), abort));
+      return stageTimer.callStage(stage, () -> BoundedCall.run(call, run.deadline(), abort));
     } catch (DamagedArchiveException damaged) {
       throw damaged.withDownloadHint();
     }
@@ -256,8 +268,8 @@ final class Transfer {
    * that is running now, so call this method within that stage.
    */
   private InputStream withProgress(InputStream stream, Optional<Long> sizeBytes) {
-    String stage = stages.stage().label();
-    ProgressListener listener = run.dependencies().progress();
+    String stage = stageTimer.currentStage().label();
+    ProgressListener listener = run.dependencies().progressListener();
     return new ProgressInputStream(stream, bytes -> listener.onProgress(stage, bytes, sizeBytes));
   }
 

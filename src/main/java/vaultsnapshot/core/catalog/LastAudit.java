@@ -33,13 +33,13 @@ public record LastAudit(
    * The prefix of a defect message for a damaged snapshot. Don't reword it, because stored audit
    * records contain it.
    */
-  public static final String DAMAGED = "The snapshot is damaged";
+  public static final String DAMAGED_MESSAGE_PREFIX = "The snapshot is damaged";
 
   /**
    * The prefix of a defect message for a failed read from S3. Don't reword it, because stored audit
    * records contain it.
    */
-  public static final String UNREADABLE = "The audit couldn't read the snapshot";
+  public static final String UNREADABLE_MESSAGE_PREFIX = "The audit couldn't read the snapshot";
 
   /**
    * What the backup audits have found out about one snapshot.
@@ -53,7 +53,7 @@ public record LastAudit(
   /** Reads the newest audit record from S3. Returns nothing if no audit has stored a record. */
   public static Optional<LastAudit> read(SnapshotCatalog catalog, SnapshotListing listing)
       throws IOException, InterruptedException {
-    List<String> keys = listing.auditRecords();
+    List<String> keys = listing.auditRecordKeys();
     // The object dated 1970 isn't a record. It only marks that this prefix has had audit records.
     if (keys.isEmpty() || keys.getLast().equals(catalog.auditRecordKey(Instant.EPOCH))) {
       return Optional.empty();
@@ -72,32 +72,32 @@ public record LastAudit(
 
   /** Returns whether a defect still holds after a later read has failed. */
   public static boolean isPermanentDefect(String defect) {
-    return isDamage(defect) || defect.startsWith(StoredSnapshotCheck.MOVED);
+    return isDamage(defect) || defect.startsWith(StoredSnapshotCheck.MOVED_MESSAGE_PREFIX);
   }
 
   /** Releases up to 0.13 also recorded a snapshot as damaged if it was merely archived. */
   private static boolean isDamage(String defect) {
     boolean isOnlyArchived =
         defect.contains(": The snapshot can't be read. ") && !defect.contains("the receipt says");
-    return defect.startsWith(DAMAGED) && !isOnlyArchived;
+    return defect.startsWith(DAMAGED_MESSAGE_PREFIX) && !isOnlyArchived;
   }
 
   /**
    * Returns a short reason if the backup audit found this snapshot damaged or moved, or couldn't
    * read it.
    */
-  public Optional<String> summarizeDefectOf(ListedSnapshot listed) {
-    for (SnapshotVerdict reading : snapshots) {
-      if (reading.key().equals(listed.name().key())
-          && reading.storedAt().equals(listed.storedAt())) {
-        String defect = reading.defect().orElse("");
+  public Optional<String> summarizeDefectOf(ListedSnapshot snapshot) {
+    for (SnapshotVerdict verdict : snapshots) {
+      if (verdict.key().equals(snapshot.name().key())
+          && verdict.storedAt().equals(snapshot.storedAt())) {
+        String defect = verdict.defect().orElse("");
         if (isDamage(defect)) {
           return Optional.of("damaged, says the audit");
         }
-        if (defect.startsWith(StoredSnapshotCheck.MOVED)) {
+        if (defect.startsWith(StoredSnapshotCheck.MOVED_MESSAGE_PREFIX)) {
           return Optional.of("moved from another prefix");
         }
-        if (defect.startsWith(UNREADABLE)) {
+        if (defect.startsWith(UNREADABLE_MESSAGE_PREFIX)) {
           return Optional.of("the audit couldn't read it");
         }
       }

@@ -20,24 +20,26 @@ public record ListedSnapshot(
    * Returns why the snapshot can't be read now, or nothing if it is readable. Sends an S3 request
    * only if objects of its storage class can be archived.
    */
-  public Optional<String> whyNotReadable(SnapshotCatalog catalog)
+  public Optional<String> findUnreadableReason(SnapshotCatalog catalog)
       throws BucketException, InterruptedException {
     if (!BucketObject.mayBeArchived(storageClass)) {
       return Optional.empty();
     }
-    return catalog.find(name).flatMap(found -> found.whyNotReadable(catalog.bucket().settings()));
+    return catalog
+        .find(name)
+        .flatMap(bucketObject -> bucketObject.whyNotReadable(catalog.bucket().settings()));
   }
 
   /**
    * Returns whether the snapshot is in an archive storage class, such as Glacier. It can still be
-   * readable: see {@link #whyNotReadable}.
+   * readable: see {@link #findUnreadableReason}.
    */
   public boolean isArchived() {
     return BucketObject.ARCHIVE_STORAGE_CLASSES.contains(storageClass);
   }
 
   /** Returns true if the listing alone proves that the snapshot was taken before {@code time}. */
-  public boolean wasTakenBefore(Instant time) {
+  public boolean wasCertainlyTakenBefore(Instant time) {
     return storedAt.plus(EventReader.FUTURE_TOLERANCE).isBefore(time)
         || name.scheduledAt().plus(EventReader.MAX_EVENT_AGE).isBefore(time);
   }

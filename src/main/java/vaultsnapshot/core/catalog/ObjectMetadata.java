@@ -18,7 +18,7 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
  * uses it to detect a rebuilt or different cluster. It contains no secrets.
  */
 public final class ObjectMetadata {
-  public static final String CLUSTER_ID = BucketObject.CLUSTER_ID;
+  public static final String CLUSTER_ID = BucketObject.CLUSTER_ID_KEY;
   public static final String VAULT_VERSION = "vault-version";
   public static final String SEAL_TYPE = "seal-type";
   public static final String KEY_SHARES = "key-shares";
@@ -48,18 +48,18 @@ public final class ObjectMetadata {
    * Returns the metadata to store with a new snapshot.
    *
    * @param requestId the ID of the backup run, which in Lambda is the request ID
-   * @param previous the newest snapshot that is already stored
+   * @param previousSnapshot the newest snapshot that is already stored
    * @param days the current retention settings, which later backups compare with their own
    */
-  public static Map<String, String> of(
+  public static Map<String, String> forNewSnapshot(
       String requestId,
       ActiveNode node,
       Instant takenAt,
-      Optional<BucketObject> previous,
+      Optional<BucketObject> previousSnapshot,
       Optional<RetentionDays> days,
       TakenBy takenBy) {
     Map<String, String> metadata = new LinkedHashMap<>();
-    metadata.put(BucketObject.RUN_ID, requestId);
+    metadata.put(BucketObject.RUN_ID_KEY, requestId);
     metadata.put(CLUSTER_ID, node.clusterId());
     metadata.put(VAULT_VERSION, node.version());
     metadata.put(SEAL_TYPE, node.sealType());
@@ -68,15 +68,19 @@ public final class ObjectMetadata {
     metadata.put(ACTIVE_NODE, node.address().toString());
     metadata.put(APPLIED_INDEX, Long.toString(node.raftAppliedIndex()));
     metadata.put(TAKEN_AT, takenAt.toString());
-    previous.ifPresent(before -> metadata.put(PREVIOUS_KEY, before.key()));
-    previous
-        .flatMap(before ->
-            findChange(before, Optional.of(node.clusterId()), Optional.of(node.raftAppliedIndex())))
+    previousSnapshot.ifPresent(
+        earlierSnapshot -> metadata.put(PREVIOUS_KEY, earlierSnapshot.key()));
+    previousSnapshot
+        .flatMap(earlierSnapshot ->
+            describeClusterChange(
+                earlierSnapshot,
+                Optional.of(node.clusterId()),
+                Optional.of(node.raftAppliedIndex())))
         .ifPresent(reason -> metadata.put(CLUSTER_CHANGE, reason));
-    metadata.put(CRYPTO_PROVIDER, NativeCrypto.provider());
+    metadata.put(CRYPTO_PROVIDER, NativeCrypto.describeProvider());
     metadata.put(TOOL_VERSION, Version.NUMBER);
     metadata.put(TAKEN_BY, RecordJson.jsonName(takenBy));
-    days.ifPresent(present -> metadata.put(RETENTION_DAYS, present.text()));
+    days.ifPresent(retention -> metadata.put(RETENTION_DAYS, retention.text()));
     // Drop empty values, because S3 doesn't store them. The version is empty if Vault hides it.
     metadata.values().removeIf(String::isEmpty);
     return metadata;
@@ -86,21 +90,21 @@ public final class ObjectMetadata {
    * Returns whether the deployed function took the snapshot. Releases up to 0.10 didn't record
    * that.
    */
-  static Optional<Boolean> isFromFunction(BucketObject stored) {
-    return text(stored, TAKEN_BY).map(RecordJson.jsonName(TakenBy.FUNCTION)::equals);
+  static Optional<Boolean> isFromFunction(BucketObject object) {
+    return text(object, TAKEN_BY).map(RecordJson.jsonName(TakenBy.FUNCTION)::equals);
   }
 
   /** Returns the retention settings of the function that stored the snapshot, if it had any. */
-  public static Optional<RetentionDays> retentionDays(BucketObject stored) {
-    return text(stored, RETENTION_DAYS).flatMap(RetentionDays::parse);
+  public static Optional<RetentionDays> retentionDays(BucketObject object) {
+    return text(object, RETENTION_DAYS).flatMap(RetentionDays::parse);
   }
 
   /**
    * Returns whether the backup that took this snapshot recorded a different or rebuilt cluster
    * since the previous snapshot.
    */
-  static boolean recordsClusterChange(BucketObject stored) {
-    return text(stored, CLUSTER_CHANGE).isPresent();
+  static boolean hasClusterChangeMark(BucketObject object) {
+    return text(object, CLUSTER_CHANGE).isPresent();
   }
 
   /**
@@ -111,27 +115,31 @@ public final class ObjectMetadata {
   static boolean clusterChangedBetween(BucketObject older, BucketObject newer) {
     // Compare in the order in which the snapshots were taken. If Lambda delivered an event late,
     // the snapshot with the earlier name has the later data.
-    boolean late = takenAt(older).flatMap(time -> takenAt(newer).map(time::isAfter)).orElse(false);
-    BucketObject after = late ? older : newer;
-    return findChange(late ? newer : older, after.clusterId(), number(after, APPLIED_INDEX))
+    boolean isOutOfOrder =
+        takenAt(older).flatMap(time -> takenAt(newer).map(time::isAfter)).orElse(false);
+    BucketObject laterSnapshot = isOutOfOrder ? older : newer;
+    return describeClusterChange(
+            isOutOfOrder ? newer : older,
+            laterSnapshot.clusterId(),
+            longValue(laterSnapshot, APPLIED_INDEX))
         .isPresent();
   }
 
   /** Returns the S3 user metadata value with this name, if the object has it. */
-  public static Optional<String> text(BucketObject stored, String name) {
-    return Optional.ofNullable(stored.metadata().get(name));
+  public static Optional<String> text(BucketObject object, String name) {
+    return Optional.ofNullable(object.metadata().get(name));
   }
 
   /** Returns a metadata value as a number; empty if the value is missing or isn't a number. */
-  public static Optional<Long> number(BucketObject stored, String name) {
-    return text(stored, name).filter(value -> value.matches("\\d{1,18}")).map(Long::valueOf);
+  public static Optional<Long> longValue(BucketObject object, String name) {
+    return text(object, name).filter(value -> value.matches("\\d{1,18}")).map(Long::valueOf);
   }
 
   /**
    * Returns a metadata value as an int; empty if the value is missing, too large or not a number.
    */
-  public static Optional<Integer> integer(BucketObject stored, String name) {
-    return number(stored, name).filter(value -> value <= Integer.MAX_VALUE).map(Long::intValue);
+  public static Optional<Integer> intValue(BucketObject object, String name) {
+    return longValue(object, name).filter(value -> value <= Integer.MAX_VALUE).map(Long::intValue);
   }
 
   /**
@@ -139,26 +147,26 @@ public final class ObjectMetadata {
    * back to the time in the snapshot's name, which can be up to a day earlier, because Lambda
    * delivers some events late.
    */
-  public static Instant takenAt(SnapshotName name, BucketObject stored) {
-    return takenAt(stored).orElse(name.scheduledAt()).truncatedTo(ChronoUnit.SECONDS);
+  public static Instant takenAt(SnapshotName name, BucketObject object) {
+    return takenAt(object).orElse(name.scheduledAt()).truncatedTo(ChronoUnit.SECONDS);
   }
 
   /** Returns when the download of the snapshot began; empty if another program stored it. */
-  public static Optional<Instant> takenAt(BucketObject stored) {
+  public static Optional<Instant> takenAt(BucketObject object) {
     try {
-      return text(stored, TAKEN_AT).map(Instant::parse);
-    } catch (DateTimeParseException otherProgram) {
+      return text(object, TAKEN_AT).map(Instant::parse);
+    } catch (DateTimeParseException unknownTimeFormat) {
       return Optional.empty();
     }
   }
 
   /** Describes a snapshot's cluster by its address and cluster ID, for messages. */
-  public static String describeCluster(BucketObject stored) {
-    return stored
+  public static String describeCluster(BucketObject object) {
+    return object
         .clusterId()
         .map(id ->
             "the cluster at "
-                + text(stored, ACTIVE_NODE).orElse("an unknown address")
+                + text(object, ACTIVE_NODE).orElse("an unknown address")
                 + " (ID "
                 + id
                 + ")")
@@ -170,13 +178,13 @@ public final class ObjectMetadata {
    * if it indicates a different or rebuilt cluster. A restore into a running cluster increases the
    * index, so it isn't detected.
    */
-  private static Optional<String> findChange(
-      BucketObject before, Optional<String> id, Optional<Long> index) {
-    Optional<String> oldId = before.clusterId();
+  private static Optional<String> describeClusterChange(
+      BucketObject earlierSnapshot, Optional<String> id, Optional<Long> index) {
+    Optional<String> oldId = earlierSnapshot.clusterId();
     if (oldId.isPresent() && id.isPresent() && !oldId.equals(id)) {
       return Optional.of("The cluster ID changed from " + oldId.get() + " to " + id.get());
     }
-    Optional<Long> oldIndex = number(before, APPLIED_INDEX);
+    Optional<Long> oldIndex = longValue(earlierSnapshot, APPLIED_INDEX);
     if (oldIndex.isPresent() && index.isPresent() && oldIndex.get() > index.get()) {
       return Optional.of("The Raft index decreased from " + oldIndex.get() + " to " + index.get());
     }

@@ -70,7 +70,7 @@ public record Receipt(
   /**
    * The cluster, as Vault describes it in {@code sys/health} and {@code sys/seal-status}.
    *
-   * @param name the value of {@code CLUSTER_NAME}
+   * @param name the value of {@code CLUSTER_NAME_PATTERN}
    * @param id Vault's {@code cluster_id}
    * @param activeNode the address of the node that sent the snapshot
    */
@@ -123,50 +123,50 @@ public record Receipt(
    */
   public static Receipt of(
       SnapshotName name,
-      BucketObject stored,
+      BucketObject bucketObject,
       VerifiedSnapshot snapshot,
       int attempts,
       Optional<Boolean> tokenRevoked,
       Map<String, Duration> durations) {
     return new Receipt(
         ReceiptStatus.STORED,
-        ObjectMetadata.text(stored, ObjectMetadata.TOOL_VERSION).orElse(Version.NUMBER),
+        ObjectMetadata.text(bucketObject, ObjectMetadata.TOOL_VERSION).orElse(Version.NUMBER),
         new Run(
             name.scheduledAt(),
-            ObjectMetadata.takenAt(stored),
+            ObjectMetadata.takenAt(bucketObject),
             attempts,
             tokenRevoked,
-            ObjectMetadata.text(stored, ObjectMetadata.CRYPTO_PROVIDER)
-                .orElseGet(NativeCrypto::provider),
+            ObjectMetadata.text(bucketObject, ObjectMetadata.CRYPTO_PROVIDER)
+                .orElseGet(NativeCrypto::describeProvider),
             durations),
         new Cluster(
             name.cluster(),
-            stored.clusterId(),
-            ObjectMetadata.text(stored, ObjectMetadata.VAULT_VERSION),
-            ObjectMetadata.text(stored, ObjectMetadata.SEAL_TYPE),
-            ObjectMetadata.integer(stored, ObjectMetadata.KEY_SHARES),
-            ObjectMetadata.integer(stored, ObjectMetadata.KEY_THRESHOLD),
-            ObjectMetadata.text(stored, ObjectMetadata.ACTIVE_NODE)),
+            bucketObject.clusterId(),
+            ObjectMetadata.text(bucketObject, ObjectMetadata.VAULT_VERSION),
+            ObjectMetadata.text(bucketObject, ObjectMetadata.SEAL_TYPE),
+            ObjectMetadata.intValue(bucketObject, ObjectMetadata.KEY_SHARES),
+            ObjectMetadata.intValue(bucketObject, ObjectMetadata.KEY_THRESHOLD),
+            ObjectMetadata.text(bucketObject, ObjectMetadata.ACTIVE_NODE)),
         new StoredObject(
-            stored.bucket(),
-            stored.key(),
-            stored.versionId(),
+            bucketObject.bucket(),
+            bucketObject.key(),
+            bucketObject.versionId(),
             snapshot.sizeBytes(),
             snapshot.sha256(),
             snapshot.crc32c()),
         new Content(
             snapshot.meta().index(),
             snapshot.meta().term(),
-            ObjectMetadata.number(stored, ObjectMetadata.APPLIED_INDEX)
-                .map(applied -> snapshot.meta().index() >= applied),
+            ObjectMetadata.longValue(bucketObject, ObjectMetadata.APPLIED_INDEX)
+                .map(appliedIndex -> snapshot.meta().index() >= appliedIndex),
             snapshot.entryCount(),
             Optional.of(snapshot.longLivedSize()),
             snapshot.unknownContent()),
-        ObjectMetadata.text(stored, ObjectMetadata.PREVIOUS_KEY),
-        ObjectMetadata.text(stored, ObjectMetadata.CLUSTER_CHANGE));
+        ObjectMetadata.text(bucketObject, ObjectMetadata.PREVIOUS_KEY),
+        ObjectMetadata.text(bucketObject, ObjectMetadata.CLUSTER_CHANGE));
   }
 
-  public Receipt with(ReceiptStatus newStatus) {
+  public Receipt withStatus(ReceiptStatus newStatus) {
     return new Receipt(
         newStatus, toolVersion, run, cluster, object, content, previousKey, clusterChange);
   }
@@ -178,10 +178,11 @@ public record Receipt(
    */
   public long sizeDropPercent(Receipt previous) {
     if (content.lasting.isPresent() && previous.content.lasting.isPresent()) {
-      LongLivedSize before = previous.content.lasting.get();
-      LongLivedSize now = content.lasting.get();
+      LongLivedSize previousSize = previous.content.lasting.get();
+      LongLivedSize currentSize = content.lasting.get();
       return Math.max(
-          dropPercent(before.bytes(), now.bytes()), dropPercent(before.entries(), now.entries()));
+          dropPercent(previousSize.bytes(), currentSize.bytes()),
+          dropPercent(previousSize.entries(), currentSize.entries()));
     }
     return Math.max(
         sizeDropPercent(previous.object.sizeBytes),
@@ -197,8 +198,10 @@ public record Receipt(
    * Returns the decrease in percent, or 0 if there is none. Rounds up, so that a drop slightly
    * above the alarm's threshold still triggers the alarm.
    */
-  private static long dropPercent(long before, long now) {
-    return now >= before ? 0 : Math.ceilDiv((before - now) * 100, before);
+  private static long dropPercent(long previousSize, long currentSize) {
+    return currentSize >= previousSize
+        ? 0
+        : Math.ceilDiv((previousSize - currentSize) * 100, previousSize);
   }
 
   /**
@@ -214,38 +217,39 @@ public record Receipt(
         json.add(field.getKey(), field.getValue());
       }
     }
-    JsonObject ordered = new JsonObject();
+    JsonObject orderedJson = new JsonObject();
     for (String name : List.of("status", "bucket", "key", "sizeBytes")) {
-      ordered.add(name, json.remove(name));
+      orderedJson.add(name, json.remove(name));
     }
-    json.asMap().forEach(ordered::add);
-    return RecordJson.format(ordered);
+    json.asMap().forEach(orderedJson::add);
+    return RecordJson.format(orderedJson);
   }
 
   /**
    * Parses a receipt's JSON. Unknown fields are ignored.
    *
-   * @param subject the receipt's S3 key, for the error message
+   * @param receiptKey the receipt's S3 key, for the error message
    * @throws InvalidInputException if the text isn't JSON, or a field is missing or has the wrong
    *     type
    */
-  public static Receipt fromJson(String subject, String text) throws InvalidInputException {
+  public static Receipt fromJson(String receiptKey, String text) throws InvalidInputException {
     JsonObject json =
-        Json.parseObject(text).orElseThrow(() -> invalid(subject, "isn't a JSON object"));
-    JsonObject parts = json.deepCopy();
+        Json.parseObject(text)
+            .orElseThrow(() -> invalidReceiptError(receiptKey, "isn't a JSON object"));
+    JsonObject nestedJson = json.deepCopy();
     for (String part : List.of("run", "cluster", "object", "content")) {
-      parts.add(part, json);
+      nestedJson.add(part, json);
     }
     try {
-      return RecordJson.read(parts, Receipt.class);
+      return RecordJson.read(nestedJson, Receipt.class);
     } catch (RuntimeException unreadable) { // The exception depends on the field's type.
-      throw invalid(subject, "is damaged: " + unreadable.getMessage());
+      throw invalidReceiptError(receiptKey, "is damaged: " + unreadable.getMessage());
     }
   }
 
-  private static InvalidInputException invalid(String subject, String problem) {
+  private static InvalidInputException invalidReceiptError(String receiptKey, String problem) {
     return new InvalidInputException(
-        subject,
+        receiptKey,
         "the receipt %s. A receipt holds only metadata, so you can delete this .json file. The next daily backup audit will then tell you how to recreate it"
             .formatted(problem));
   }

@@ -51,27 +51,28 @@ public record ReplicationStatus(String replica, Instant expectedSince, State sta
   private static State findState(
       SnapshotCatalog catalog, SnapshotListing listing, Instant expectedSince, Instant now)
       throws IOException, InterruptedException {
-    Optional<ListedSnapshot> due =
+    Optional<ListedSnapshot> snapshotPastMaxDelay =
         listing.snapshots().stream()
-            .filter(listed -> !listed.storedAt().plus(MAX_DELAY).isAfter(now))
+            .filter(snapshot -> !snapshot.storedAt().plus(MAX_DELAY).isAfter(now))
             .findFirst();
-    if (due.isPresent()) {
-      State state = stateOf(catalog, due.get());
-      if (state != State.STOPPED || !due.get().storedAt().isBefore(expectedSince)) {
+    if (snapshotPastMaxDelay.isPresent()) {
+      State state = stateOf(catalog, snapshotPastMaxDelay.get());
+      if (state != State.STOPPED
+          || !snapshotPastMaxDelay.get().storedAt().isBefore(expectedSince)) {
         return state;
       }
     }
     if (listing.snapshots().isEmpty()) {
       return State.WAITING;
     }
-    State newest = stateOf(catalog, listing.snapshots().getFirst());
-    return newest == State.OK || newest == State.FAILED ? newest : State.WAITING;
+    State newestState = stateOf(catalog, listing.snapshots().getFirst());
+    return newestState == State.OK || newestState == State.FAILED ? newestState : State.WAITING;
   }
 
-  private static State stateOf(SnapshotCatalog catalog, ListedSnapshot listed)
+  private static State stateOf(SnapshotCatalog catalog, ListedSnapshot snapshot)
       throws IOException, InterruptedException {
     return switch (catalog
-        .find(listed.name())
+        .find(snapshot.name())
         .flatMap(BucketObject::replicationStatus)
         .orElse("")) {
       // S3's API reference has both spellings.
@@ -87,7 +88,7 @@ public record ReplicationStatus(String replica, Instant expectedSince, State sta
    * stays the same while the problem lasts.
    */
   public Optional<String> problem() {
-    String batch =
+    String batchAdvice =
         " Then copy the missing snapshots with S3 Batch Replication (docs/setup/replica.md).";
     return switch (state) {
       case OK, WAITING -> Optional.empty();
@@ -95,7 +96,7 @@ public record ReplicationStatus(String replica, Instant expectedSince, State sta
           Optional.of(
               "S3 no longer copies snapshots to %s. Enable the bucket's replication rule, or create it again."
                       .formatted(replica)
-                  + batch);
+                  + batchAdvice);
       case STUCK ->
           Optional.of(
               "A snapshot has waited more than %d hours to be replicated to %s. Check that the replica bucket exists, and that its Region is available."
@@ -104,7 +105,7 @@ public record ReplicationStatus(String replica, Instant expectedSince, State sta
           Optional.of(
               "S3 fails to copy snapshots to %s. Check the replica bucket's policy, versioning and KMS key."
                       .formatted(replica)
-                  + batch);
+                  + batchAdvice);
     };
   }
 }

@@ -22,7 +22,7 @@ public final class Retention {
   /**
    * How many of the newest snapshots never expire. Scheduled and manual snapshots count separately.
    */
-  private static final int NEWEST_COUNT = 3;
+  private static final int NEWEST_KEPT_COUNT = 3;
 
   private Retention() {}
 
@@ -37,13 +37,16 @@ public final class Retention {
    */
   public record RetentionPeriod(
       ListedSnapshot snapshot, Optional<RetentionTier> tier, Instant end, boolean isLongTerm) {
-    static RetentionPeriod forDays(
+    static RetentionPeriod startingAt(
         ListedSnapshot snapshot, RetentionTier tier, Instant start, RetentionDays days) {
       // Never start the period before the snapshot was stored. That can be hours after the time in
       // its name, because Lambda can deliver an event late.
-      Instant first = start.isAfter(snapshot.storedAt()) ? start : snapshot.storedAt();
+      Instant effectiveStart = start.isAfter(snapshot.storedAt()) ? start : snapshot.storedAt();
       return new RetentionPeriod(
-          snapshot, Optional.of(tier), first.plus(Duration.ofDays(tier.days(days))), false);
+          snapshot,
+          Optional.of(tier),
+          effectiveStart.plus(Duration.ofDays(tier.daysToKeep(days))),
+          false);
     }
 
     public SnapshotName name() {
@@ -55,10 +58,10 @@ public final class Retention {
      * later snapshot contains, such as the last one before a restore or rebuild.
      */
     RetentionPeriod extendedToLongestTier(RetentionDays days) {
-      return atLeast(snapshot.storedAt().plus(Duration.ofDays(days.longest())));
+      return extendedTo(snapshot.storedAt().plus(Duration.ofDays(days.longestDays())));
     }
 
-    RetentionPeriod atLeast(Instant other) {
+    RetentionPeriod extendedTo(Instant other) {
       return other.isAfter(end) ? new RetentionPeriod(snapshot, tier, other, isLongTerm) : this;
     }
 
@@ -84,7 +87,7 @@ public final class Retention {
    */
   public static List<RetentionPeriod> periodsOf(
       Collection<ListedSnapshot> snapshots, RetentionDays days) {
-    return computePeriods(snapshots, days, NEWEST_COUNT);
+    return computePeriods(snapshots, days, NEWEST_KEPT_COUNT);
   }
 
   /** Returns the shortest period that each snapshot gets, even once it isn't among the newest. */
@@ -96,25 +99,26 @@ public final class Retention {
   private static List<RetentionPeriod> computePeriods(
       Collection<ListedSnapshot> snapshots, RetentionDays days, int newestCount) {
     List<RetentionPeriod> periods = new ArrayList<>();
-    for (boolean manual : List.of(false, true)) {
+    for (boolean isManual : List.of(false, true)) {
       List<ListedSnapshot> oldestFirst =
           snapshots.stream()
-              .filter(listed -> listed.name().isManual() == manual)
+              .filter(listed -> listed.name().isManual() == isManual)
               .sorted(Comparator.comparing(ListedSnapshot::name, SnapshotName.OLDEST_FIRST))
               .toList();
       for (int i = 0; i < oldestFirst.size(); i++) {
         ListedSnapshot snapshot = oldestFirst.get(i);
         if (i >= oldestFirst.size() - newestCount) {
           periods.add(new RetentionPeriod(snapshot, Optional.empty(), Instant.MAX, false));
-        } else if (manual) {
+        } else if (isManual) {
           RetentionPeriod period =
-              RetentionPeriod.forDays(snapshot, RetentionTier.MANUAL, snapshot.storedAt(), days);
+              RetentionPeriod.startingAt(snapshot, RetentionTier.MANUAL, snapshot.storedAt(), days);
           // Keep a pre-restore backup for the longest period, because it is the only copy of the
           // data that the restore replaced.
           periods.add(
               snapshot.name().isPreRestoreBackup() ? period.extendedToLongestTier(days) : period);
         } else {
-          LocalDate previousSnapshotDay = i == 0 ? LocalDate.MIN : day(oldestFirst.get(i - 1), 0);
+          LocalDate previousSnapshotDay =
+              i == 0 ? LocalDate.MIN : scheduledDay(oldestFirst.get(i - 1), 0);
           periods.add(
               periodOfScheduled(
                   previousSnapshotDay,
@@ -132,27 +136,28 @@ public final class Retention {
    * snapshot qualifies for.
    *
    * @param previousSnapshotDay the UTC date of the previous scheduled snapshot
-   * @param next the next scheduled snapshot
+   * @param nextSnapshot the next scheduled snapshot
    */
   private static RetentionPeriod periodOfScheduled(
       LocalDate previousSnapshotDay,
       ListedSnapshot snapshot,
-      ListedSnapshot next,
+      ListedSnapshot nextSnapshot,
       RetentionDays days) {
     // Count the hourly tier's period from when the next snapshot was stored, because until then
     // this snapshot was the latest backup.
-    RetentionPeriod hourly =
-        RetentionPeriod.forDays(snapshot, RetentionTier.HOURLY, next.storedAt(), days);
-    List<RetentionPeriod> longTerm =
+    RetentionPeriod hourlyPeriod =
+        RetentionPeriod.startingAt(snapshot, RetentionTier.HOURLY, nextSnapshot.storedAt(), days);
+    List<RetentionPeriod> longTermPeriods =
         Stream.of(RetentionTier.DAILY, RetentionTier.WEEKLY, RetentionTier.MONTHLY)
             .flatMap(tier ->
-                periodStartInTier(tier, previousSnapshotDay, snapshot, next).stream()
-                    .map(start -> RetentionPeriod.forDays(snapshot, tier, start, days)))
+                periodStartInTier(tier, previousSnapshotDay, snapshot, nextSnapshot).stream()
+                    .map(start -> RetentionPeriod.startingAt(snapshot, tier, start, days)))
             .toList();
-    RetentionPeriod longest =
-        longTerm.stream()
-            .reduce(hourly, (one, other) -> other.end().isBefore(one.end()) ? one : other);
-    return new RetentionPeriod(snapshot, longest.tier(), longest.end(), !longTerm.isEmpty());
+    RetentionPeriod longestPeriod =
+        longTermPeriods.stream()
+            .reduce(hourlyPeriod, (one, other) -> other.end().isBefore(one.end()) ? one : other);
+    return new RetentionPeriod(
+        snapshot, longestPeriod.tier(), longestPeriod.end(), !longTermPeriods.isEmpty());
   }
 
   /**
@@ -165,20 +170,21 @@ public final class Retention {
       RetentionTier tier,
       LocalDate previousSnapshotDay,
       ListedSnapshot snapshot,
-      ListedSnapshot next) {
-    LocalDate day = day(snapshot, 0);
+      ListedSnapshot nextSnapshot) {
+    LocalDate day = scheduledDay(snapshot, 0);
     // Go back only 23 hours for the daily tier. When daylight saving time begins, two daily backups
     // can be 23 hours apart, on the same UTC day, and the second must count as the next day's.
-    LocalDate missing = tier.periodStart(day(next, tier == RetentionTier.DAILY ? 23 : 24));
-    if (missing.isAfter(day)) {
-      return Optional.of(missing.atStartOfDay().toInstant(ZoneOffset.UTC));
+    LocalDate lastPeriodStartBeforeNext =
+        tier.firstDayOfPeriod(scheduledDay(nextSnapshot, tier == RetentionTier.DAILY ? 23 : 24));
+    if (lastPeriodStartBeforeNext.isAfter(day)) {
+      return Optional.of(lastPeriodStartBeforeNext.atStartOfDay().toInstant(ZoneOffset.UTC));
     }
-    return previousSnapshotDay.isBefore(tier.periodStart(day))
+    return previousSnapshotDay.isBefore(tier.firstDayOfPeriod(day))
         ? Optional.of(snapshot.storedAt())
         : Optional.empty();
   }
 
-  private static LocalDate day(ListedSnapshot snapshot, int hoursEarlier) {
+  private static LocalDate scheduledDay(ListedSnapshot snapshot, int hoursEarlier) {
     Instant time = snapshot.name().scheduledAt().minus(Duration.ofHours(hoursEarlier));
     return LocalDate.ofInstant(time, ZoneOffset.UTC);
   }

@@ -15,9 +15,10 @@ import vaultsnapshot.core.config.RetentionDays;
  * @param appliesAt when backups begin to use the shorter periods; empty until the first backup with
  *     the new setting, which starts the delay
  */
-public record RetentionDecrease(RetentionDays from, RetentionDays to, Optional<Instant> appliesAt) {
+public record RetentionDecrease(
+    RetentionDays oldDays, RetentionDays newDays, Optional<Instant> appliesAt) {
   /** The name of the finding in the setup check and in the backup audit. */
-  public static final String SUBJECT = "retention";
+  public static final String FINDING_NAME = "retention";
 
   /**
    * Returns whether the delay has started, and its end will expire daily, weekly or monthly
@@ -27,22 +28,22 @@ public record RetentionDecrease(RetentionDays from, RetentionDays to, Optional<I
     if (appliesAt.isEmpty()) {
       return false;
     }
-    Set<SnapshotName> promised =
-        Retention.periodsOf(snapshots, from).stream()
+    Set<SnapshotName> keptUnderOldDays =
+        Retention.periodsOf(snapshots, oldDays).stream()
             .filter(period -> period.isLongTerm() && period.end().isAfter(appliesAt.get()))
             .map(RetentionPeriod::name)
             .collect(Collectors.toSet());
-    return Retention.periodsOf(snapshots, to).stream()
-        .anyMatch(
-            period -> promised.contains(period.name()) && !period.end().isAfter(appliesAt.get()));
+    return Retention.periodsOf(snapshots, newDays).stream()
+        .anyMatch(period ->
+            keptUnderOldDays.contains(period.name()) && !period.end().isAfter(appliesAt.get()));
   }
 
   /** Returns the message for users. */
   public String describe() {
     return "RetentionDays was lowered from %s to %s. Starting %s, snapshots that are older than the new periods will expire. If this is a mistake, deploy the previous value before then. Otherwise, no action is needed."
         .formatted(
-            from.text(),
-            to.text(),
+            oldDays.text(),
+            newDays.text(),
             appliesAt
                 .map(time -> "at " + time.truncatedTo(ChronoUnit.MINUTES))
                 .orElse(RetentionHistory.DELAY_DAYS + " days after the next backup"));

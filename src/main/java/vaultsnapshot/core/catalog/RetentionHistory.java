@@ -36,20 +36,20 @@ public final class RetentionHistory {
       new RetentionDays(DELAY_DAYS, 1, 1, 1);
 
   /** How many snapshots in a row are searched for a setting. Those of the CLI record none. */
-  private static final int MAX_SEARCHED = 5;
+  private static final int MAX_SNAPSHOTS_SEARCHED = 5;
 
   private final SnapshotCatalog catalog;
   private final SnapshotListing listing;
-  private final Optional<RetentionDays> current;
+  private final Optional<RetentionDays> currentSetting;
   private final List<ListedSnapshot> oldestFirst;
 
   /** A cache of the metadata that was read from S3. */
-  private final Map<SnapshotName, BucketObject> objects = new HashMap<>();
+  private final Map<SnapshotName, BucketObject> objectCache = new HashMap<>();
 
   public RetentionHistory(SnapshotCatalog catalog, SnapshotListing listing) {
     this.catalog = catalog;
     this.listing = listing;
-    this.current = catalog.bucket().settings().retentionDays();
+    this.currentSetting = catalog.bucket().settings().retentionDays();
     this.oldestFirst =
         listing.snapshots().stream()
             .sorted(Comparator.comparing(ListedSnapshot::storedAt).reversed())
@@ -63,75 +63,81 @@ public final class RetentionHistory {
    *
    * @return the periods, or empty if the current setting or that of a day earlier is unknown
    */
-  public Optional<RetentionDays> periodsAt(Instant time) throws IOException, InterruptedException {
-    if (current.isEmpty()) {
+  public Optional<RetentionDays> readEffectiveRetentionAt(Instant time)
+      throws IOException, InterruptedException {
+    if (currentSetting.isEmpty()) {
       return Optional.empty();
     }
 
     // Yesterday's setting always counts, so a decrease that the sampling misses still waits a day.
-    Optional<ListedSnapshot> dayOld = lastStoredBy(time.minus(Duration.ofDays(1)));
-    if (dayOld.isEmpty()) {
+    Optional<ListedSnapshot> dayOldSnapshot = lastStoredBy(time.minus(Duration.ofDays(1)));
+    if (dayOldSnapshot.isEmpty()) {
       return Optional.empty();
     }
-    Optional<RetentionDays> yesterday = readSettingAsOf(dayOld.get(), /* maxSearched= */ 1);
-    if (yesterday.isEmpty()) {
+    Optional<RetentionDays> yesterdaysSetting =
+        readSettingAsOf(dayOldSnapshot.get(), /* maxSearched= */ 1);
+    if (yesterdaysSetting.isEmpty()) {
       return Optional.empty();
     }
 
-    RetentionDays longest = current.get().maxPerTier(yesterday.get());
-    for (RetentionDecrease decrease : pendingAt(time, current.get())) {
-      longest = longest.maxPerTier(decrease.from()).maxPerTier(MIN_RETENTION_DURING_DELAY);
+    RetentionDays longestRetention = currentSetting.get().maxPerTier(yesterdaysSetting.get());
+    for (RetentionDecrease decrease : findDecreasesPendingAt(time, currentSetting.get())) {
+      longestRetention =
+          longestRetention.maxPerTier(decrease.oldDays()).maxPerTier(MIN_RETENTION_DURING_DELAY);
     }
-    return Optional.of(longest);
+    return Optional.of(longestRetention);
   }
 
   /**
    * Returns, for each tier, the shortest of {@code days} and the settings that snapshots have
    * recorded between these times. The last day is skipped, because no decrease applies that soon.
    */
-  public RetentionDays shortestBetween(Instant start, Instant end, RetentionDays days)
+  public RetentionDays readShortestRetention(Instant start, Instant end, RetentionDays days)
       throws IOException, InterruptedException {
     if (oldestFirst.isEmpty()) {
       return days;
     }
-    RetentionDays shortest = days;
+    RetentionDays shortestRetention = days;
     Duration day = Duration.ofDays(1);
     for (Instant time = start; !time.plus(day).isAfter(end); time = time.plus(day)) {
-      shortest = shortest.minPerTier(readSettingAsOf(sampleAt(time)).orElse(days));
+      shortestRetention =
+          shortestRetention.minPerTier(readSettingAsOf(sampleAt(time)).orElse(days));
     }
-    return shortest;
+    return shortestRetention;
   }
 
   /** Returns the decreases that the last backup didn't apply yet, newest first. */
   public List<RetentionDecrease> findPendingDecreases() throws IOException, InterruptedException {
-    return current.isEmpty() || oldestFirst.isEmpty()
+    return currentSetting.isEmpty() || oldestFirst.isEmpty()
         ? List.of()
-        : pendingAt(listing.newestTime(), current.get());
+        : findDecreasesPendingAt(listing.lastStoredAt(), currentSetting.get());
   }
 
   /**
-   * Returns the decreases to {@code to} whose delay isn't over at this time. It goes back one day
-   * at a time. A day whose setting has a longer period than all later days shows a decrease.
+   * Returns the decreases to {@code newDays} whose delay isn't over at this time. It goes back one
+   * day at a time. A day whose setting has a longer period than all later days shows a decrease.
    */
-  private List<RetentionDecrease> pendingAt(Instant time, RetentionDays to)
+  private List<RetentionDecrease> findDecreasesPendingAt(Instant time, RetentionDays newDays)
       throws IOException, InterruptedException {
-    List<RetentionDecrease> pending = new ArrayList<>();
-    RetentionDays longestOfLaterDays = to;
+    List<RetentionDecrease> pendingDecreases = new ArrayList<>();
+    RetentionDays longestOfLaterDays = newDays;
     for (int daysAgo = 1; daysAgo <= DELAY_DAYS; daysAgo++) {
       ListedSnapshot sample = sampleAt(time.minus(Duration.ofDays(daysAgo)));
-      RetentionDays from = readSettingAsOf(sample).orElse(to);
-      if (longestOfLaterDays.covers(from)) {
+      RetentionDays oldDays = readSettingAsOf(sample).orElse(newDays);
+      if (longestOfLaterDays.isAtLeast(oldDays)) {
         continue;
       }
-      longestOfLaterDays = longestOfLaterDays.maxPerTier(from);
+      longestOfLaterDays = longestOfLaterDays.maxPerTier(oldDays);
 
-      Optional<ListedSnapshot> firstAfter = findFirstAfterDecrease(sample, from, to);
-      if (firstAfter.isEmpty() || !isDelayOver(firstAfter.get(), time, to)) {
-        Optional<Instant> appliesAt = firstAfter.map(first -> first.storedAt().plus(DELAY));
-        pending.add(new RetentionDecrease(from, to, appliesAt));
+      Optional<ListedSnapshot> firstAfterDecrease =
+          findFirstAfterDecrease(sample, oldDays, newDays);
+      if (firstAfterDecrease.isEmpty() || !isDelayOver(firstAfterDecrease.get(), time, newDays)) {
+        Optional<Instant> appliesAt =
+            firstAfterDecrease.map(firstSnapshot -> firstSnapshot.storedAt().plus(DELAY));
+        pendingDecreases.add(new RetentionDecrease(oldDays, newDays, appliesAt));
       }
     }
-    return pending;
+    return pendingDecreases;
   }
 
   /**
@@ -139,60 +145,65 @@ public final class RetentionHistory {
    * Returns nothing if no backup has run with the new setting yet.
    */
   private Optional<ListedSnapshot> findFirstAfterDecrease(
-      ListedSnapshot sample, RetentionDays from, RetentionDays to)
+      ListedSnapshot sample, RetentionDays oldDays, RetentionDays newDays)
       throws IOException, InterruptedException {
-    Optional<ListedSnapshot> first = Optional.empty();
+    Optional<ListedSnapshot> firstSnapshot = Optional.empty();
     int low = oldestFirst.indexOf(sample) + 1;
     int high = oldestFirst.size();
     while (low < high) {
       int middle = (low + high) / 2;
-      if (showsDecrease(oldestFirst.get(middle), from, to)) {
-        first = Optional.of(oldestFirst.get(middle));
+      if (showsDecrease(oldestFirst.get(middle), oldDays, newDays)) {
+        firstSnapshot = Optional.of(oldestFirst.get(middle));
         high = middle;
       } else {
         low = middle + 1;
       }
     }
-    return first;
+    return firstSnapshot;
   }
 
   /**
-   * Returns whether a snapshot's setting has a shorter period than {@code from}, in a tier that is
-   * shorter in {@code to} too. A period that was lowered and then raised again doesn't count.
+   * Returns whether a snapshot's setting has a shorter period than {@code oldDays}, in a tier that
+   * is shorter in {@code newDays} too. A period that was lowered and then raised again doesn't
+   * count.
    */
-  private boolean showsDecrease(ListedSnapshot snapshot, RetentionDays from, RetentionDays to)
+  private boolean showsDecrease(
+      ListedSnapshot snapshot, RetentionDays oldDays, RetentionDays newDays)
       throws IOException, InterruptedException {
     Optional<RetentionDays> setting = readSettingAsOf(snapshot);
-    return setting.isPresent() && !setting.get().maxPerTier(to).covers(from);
+    return setting.isPresent() && !setting.get().maxPerTier(newDays).isAtLeast(oldDays);
   }
 
   /**
    * Returns whether a decrease has waited long enough.
    *
-   * @param firstAfter the oldest snapshot in the bucket that has the new setting
+   * @param firstAfterDecrease the oldest snapshot in the bucket that has the new setting
    */
-  private boolean isDelayOver(ListedSnapshot firstAfter, Instant time, RetentionDays to)
+  private boolean isDelayOver(
+      ListedSnapshot firstAfterDecrease, Instant time, RetentionDays newDays)
       throws IOException, InterruptedException {
-    if (hasAge(firstAfter, DELAY_DAYS, time)) {
+    if (isAtLeastDaysOld(firstAfterDecrease, DELAY_DAYS, time)) {
       return true;
     }
     // After the delay, the snapshots around the change expire, so a recent one can seem to be the
     // first with the new setting. A gap before it shows that the real first one has expired.
-    ListedSnapshot lastBefore = oldestFirst.get(oldestFirst.indexOf(firstAfter) - 1);
-    return hasAge(lastBefore, DELAY_DAYS, time)
-        && hasAge(firstAfter, to.hourly(), time)
-        && followsGap(firstAfter);
+    ListedSnapshot lastBeforeDecrease =
+        oldestFirst.get(oldestFirst.indexOf(firstAfterDecrease) - 1);
+    return isAtLeastDaysOld(lastBeforeDecrease, DELAY_DAYS, time)
+        && isAtLeastDaysOld(firstAfterDecrease, newDays.hourly(), time)
+        && followsGap(firstAfterDecrease);
   }
 
   /** Returns whether the snapshot that this one's metadata names as the previous one is gone. */
   private boolean followsGap(ListedSnapshot snapshot) throws IOException, InterruptedException {
     Optional<String> previousKey =
-        find(snapshot).flatMap(stored -> ObjectMetadata.text(stored, ObjectMetadata.PREVIOUS_KEY));
+        findObject(snapshot)
+            .flatMap(object -> ObjectMetadata.text(object, ObjectMetadata.PREVIOUS_KEY));
     return previousKey.isPresent()
         && oldestFirst.stream().noneMatch(each -> each.name().key().equals(previousKey.get()));
   }
 
-  private static boolean hasAge(ListedSnapshot snapshot, int days, Instant time) {
+  private static boolean isAtLeastDaysOld(ListedSnapshot snapshot, int days, Instant time) {
     return !snapshot.storedAt().plus(Duration.ofDays(days)).isAfter(time);
   }
 
@@ -210,7 +221,7 @@ public final class RetentionHistory {
   /** Returns the value of RetentionDays that this snapshot, or one shortly before it, records. */
   private Optional<RetentionDays> readSettingAsOf(ListedSnapshot snapshot)
       throws IOException, InterruptedException {
-    return readSettingAsOf(snapshot, MAX_SEARCHED);
+    return readSettingAsOf(snapshot, MAX_SNAPSHOTS_SEARCHED);
   }
 
   /**
@@ -220,14 +231,14 @@ public final class RetentionHistory {
    */
   private Optional<RetentionDays> readSettingAsOf(ListedSnapshot snapshot, int maxSearched)
       throws IOException, InterruptedException {
-    List<ListedSnapshot> backInTime =
+    List<ListedSnapshot> newestFirst =
         oldestFirst.subList(0, oldestFirst.indexOf(snapshot) + 1).reversed();
-    Stream<ListedSnapshot> nearest = backInTime.stream().limit(maxSearched);
+    Stream<ListedSnapshot> nearestSnapshots = newestFirst.stream().limit(maxSearched);
     Stream<ListedSnapshot> lastScheduled =
-        backInTime.stream().filter(each -> !each.name().isManual()).limit(1);
+        newestFirst.stream().filter(each -> !each.name().isManual()).limit(1);
 
-    for (ListedSnapshot each : Stream.concat(nearest, lastScheduled).toList()) {
-      Optional<RetentionDays> days = find(each).flatMap(ObjectMetadata::retentionDays);
+    for (ListedSnapshot each : Stream.concat(nearestSnapshots, lastScheduled).toList()) {
+      Optional<RetentionDays> days = findObject(each).flatMap(ObjectMetadata::retentionDays);
       if (days.isPresent()) {
         return days;
       }
@@ -235,11 +246,11 @@ public final class RetentionHistory {
     return Optional.empty();
   }
 
-  private Optional<BucketObject> find(ListedSnapshot snapshot)
+  private Optional<BucketObject> findObject(ListedSnapshot snapshot)
       throws IOException, InterruptedException {
-    if (!objects.containsKey(snapshot.name())) {
-      catalog.find(snapshot.name()).ifPresent(stored -> objects.put(snapshot.name(), stored));
+    if (!objectCache.containsKey(snapshot.name())) {
+      catalog.find(snapshot.name()).ifPresent(object -> objectCache.put(snapshot.name(), object));
     }
-    return Optional.ofNullable(objects.get(snapshot.name()));
+    return Optional.ofNullable(objectCache.get(snapshot.name()));
   }
 }

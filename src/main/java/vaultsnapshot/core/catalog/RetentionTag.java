@@ -8,22 +8,22 @@ import java.time.format.DateTimeParseException;
 import vaultsnapshot.core.config.RetentionDays;
 
 /**
- * Interprets the value of a snapshot's S3 object tag {@value RetentionTier#TAG}, including values
- * that users or earlier versions set.
+ * Interprets the value of a snapshot's S3 object tag {@value RetentionTier#TAG_KEY}, including
+ * values that users or earlier versions set.
  */
 public final class RetentionTag {
   /** The value that keeps an object indefinitely. The function may not replace it. */
-  public static final String KEPT = "kept";
+  public static final String KEEP_FOREVER_VALUE = "kept";
 
-  private static final String UNTIL = "until-";
+  private static final String UNTIL_PREFIX = "until-";
 
   private RetentionTag() {}
 
   /** Returns a value that keeps a snapshot until the last midnight up to {@code end}. */
   public static String valueToKeepUntil(Instant end) {
     return end.equals(Instant.MAX)
-        ? KEPT
-        : UNTIL + LocalDate.ofInstant(end, ZoneOffset.UTC).minusDays(1);
+        ? KEEP_FOREVER_VALUE
+        : UNTIL_PREFIX + LocalDate.ofInstant(end, ZoneOffset.UTC).minusDays(1);
   }
 
   /**
@@ -34,12 +34,12 @@ public final class RetentionTag {
   public static Instant expiryTimeOf(String value, Instant storedAt, RetentionDays days) {
     for (RetentionTier tier : RetentionTier.values()) {
       if (value.equals(tier.tagValue())) {
-        return storedAt.plus(Duration.ofDays(tier.days(days)));
+        return storedAt.plus(Duration.ofDays(tier.daysToKeep(days)));
       }
     }
-    if (value.startsWith(UNTIL)) {
+    if (value.startsWith(UNTIL_PREFIX)) {
       try {
-        LocalDate date = LocalDate.parse(value.substring(UNTIL.length()));
+        LocalDate date = LocalDate.parse(value.substring(UNTIL_PREFIX.length()));
         return date.plusDays(1).atStartOfDay().toInstant(ZoneOffset.UTC);
       } catch (DateTimeParseException notADate) {
         return Instant.MAX;

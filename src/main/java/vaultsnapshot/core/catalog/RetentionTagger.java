@@ -27,20 +27,20 @@ public final class RetentionTagger {
    * The limit on the snapshots that one backup examines. It applies separately to recently expired
    * and to long-overdue snapshots. Tagging one snapshot costs up to six S3 requests.
    */
-  private static final int MAX_EXAMINED = 1_000;
+  private static final int MAX_SNAPSHOTS_EXAMINED = 1_000;
 
   /**
    * How many snapshots in a row may need no tag before the tagger skips the rest of a list, for
    * each hour since the last scheduled backup. Rare backups thus get as far as frequent ones.
    */
-  private static final int UNCHANGED_PER_HOUR = 5;
+  private static final int MAX_UNCHANGED_PER_HOUR = 5;
 
   /** How many snapshots in a row may fail to be tagged before the tagger skips the rest. */
-  private static final int MAX_FAILURES = 5;
+  private static final int MAX_FAILURES_IN_A_ROW = 5;
 
   private final SnapshotCatalog catalog;
   private final List<BucketException> failures = new ArrayList<>();
-  private int tagged;
+  private int taggedCount;
 
   /** Creates a tagger, which is used for one backup only. */
   public RetentionTagger(SnapshotCatalog catalog) {
@@ -57,32 +57,39 @@ public final class RetentionTagger {
   public int tagExpired() throws IOException, InterruptedException {
     SnapshotListing listing = catalog.readListing();
     // Use S3's time, because the clock of a machine that runs the CLI can be wrong.
-    Instant now = listing.newestTime();
+    Instant now = listing.lastStoredAt();
     RetentionDays days =
-        new RetentionHistory(catalog, listing).periodsAt(now).orElse(RetentionDays.FOR_EVER);
+        new RetentionHistory(catalog, listing)
+            .readEffectiveRetentionAt(now)
+            .orElse(RetentionDays.FOREVER);
     SnapshotExpiry expiry = new SnapshotExpiry(catalog, listing, days);
-    List<RetentionPeriod> overdue = expiry.expiredBy(now.minus(SnapshotExpiry.MAX_DELETION_LAG));
-    List<RetentionPeriod> all = expiry.expiredBy(now);
-    long maxUnchanged = UNCHANGED_PER_HOUR * hoursSincePreviousBackup(listing);
+    List<RetentionPeriod> overduePeriods =
+        expiry.periodsExpiredBy(now.minus(SnapshotExpiry.MAX_DELETION_LAG));
+    List<RetentionPeriod> expiredPeriods = expiry.periodsExpiredBy(now);
+    long maxUnchanged = MAX_UNCHANGED_PER_HOUR * hoursSincePreviousBackup(listing);
     // Start with the most recently expired snapshot, so that tagging can stop once it finds
     // existing tags. Earlier backups have tagged all snapshots that expired before those, unless S3
     // refused.
-    tag(all.subList(0, all.size() - overdue.size()), expiry, now, maxUnchanged);
-    tag(newestThenShuffled(overdue, now), expiry, now, maxUnchanged);
-    tagAuditRecords(listing.auditRecords());
+    tagExpiredAmong(
+        expiredPeriods.subList(0, expiredPeriods.size() - overduePeriods.size()),
+        expiry,
+        now,
+        maxUnchanged);
+    tagExpiredAmong(newestThenShuffled(overduePeriods, now), expiry, now, maxUnchanged);
+    tagAuditRecords(listing.auditRecordKeys());
     if (!failures.isEmpty()) {
       throw failures.getFirst();
     }
-    return tagged;
+    return taggedCount;
   }
 
   private static long hoursSincePreviousBackup(SnapshotListing listing) {
-    Instant now = listing.newestTime();
-    return listing.scheduledOrElseAll().stream()
+    Instant now = listing.lastStoredAt();
+    return listing.scheduledOrElseManual().stream()
         .map(ListedSnapshot::storedAt)
         .filter(now::isAfter)
         .findFirst()
-        .map(previous -> Math.max(1, Duration.between(previous, now).toHours()))
+        .map(previousTime -> Math.max(1, Duration.between(previousTime, now).toHours()))
         .orElse(1L);
   }
 
@@ -93,39 +100,41 @@ public final class RetentionTagger {
    * expire.
    */
   private static List<RetentionPeriod> newestThenShuffled(
-      List<RetentionPeriod> overdue, Instant now) {
-    List<RetentionPeriod> shuffled = new ArrayList<>(overdue);
-    Collections.shuffle(shuffled, new Random(now.getEpochSecond()));
-    Stream<RetentionPeriod> newest =
+      List<RetentionPeriod> overduePeriods, Instant now) {
+    List<RetentionPeriod> shuffledPeriods = new ArrayList<>(overduePeriods);
+    Collections.shuffle(shuffledPeriods, new Random(now.getEpochSecond()));
+    Stream<RetentionPeriod> newestPeriods =
         Stream.of(false, true)
-            .flatMap(manual ->
-                overdue.stream()
-                    .filter(period -> period.name().isManual() == manual)
+            .flatMap(isManual ->
+                overduePeriods.stream()
+                    .filter(period -> period.name().isManual() == isManual)
                     .max(Comparator.comparing(RetentionPeriod::name, SnapshotName.OLDEST_FIRST))
                     .stream());
-    return Stream.concat(newest, shuffled.stream()).distinct().toList();
+    return Stream.concat(newestPeriods, shuffledPeriods.stream()).distinct().toList();
   }
 
-  private void tag(
-      List<RetentionPeriod> snapshots, SnapshotExpiry expiry, Instant now, long maxUnchanged)
+  private void tagExpiredAmong(
+      List<RetentionPeriod> periods, SnapshotExpiry expiry, Instant now, long maxUnchanged)
       throws IOException, InterruptedException {
-    int unchanged = 0;
-    int failed = 0;
-    for (RetentionPeriod each : snapshots.subList(0, Math.min(MAX_EXAMINED, snapshots.size()))) {
-      unchanged++;
+    int unchangedInARow = 0;
+    int failuresInARow = 0;
+    for (RetentionPeriod period :
+        periods.subList(0, Math.min(MAX_SNAPSHOTS_EXAMINED, periods.size()))) {
+      unchangedInARow++;
       try {
-        Optional<String> tag = catalog.readRetentionTag(each.name());
-        if (!each.isExpiredByTag(tag) && !expiry.expiryTime(each, tag).isAfter(now)) {
-          catalog.tagRetention(each.name(), each.expiryTag());
-          tagged++;
-          unchanged = 0;
-          failed = 0;
+        Optional<String> tag = catalog.readRetentionTag(period.name());
+        if (!period.isExpiredByTag(tag)
+            && !expiry.findExpiryTimeOrLongest(period, tag).isAfter(now)) {
+          catalog.putRetentionTag(period.name(), period.expiryTag());
+          taggedCount++;
+          unchangedInARow = 0;
+          failuresInARow = 0;
         }
       } catch (BucketException failure) {
         failures.add(failure);
-        failed++;
+        failuresInARow++;
       }
-      if (unchanged == maxUnchanged || failed == MAX_FAILURES) {
+      if (unchangedInARow == maxUnchanged || failuresInARow == MAX_FAILURES_IN_A_ROW) {
         return;
       }
     }
@@ -136,13 +145,14 @@ public final class RetentionTagger {
    * object, which is a permanent marker. Backups do this for the audit function, which has no
    * permission to tag because that would let it expire snapshots.
    */
-  private void tagAuditRecords(List<String> oldestFirst) throws IOException, InterruptedException {
-    for (int i = oldestFirst.size() - 2; i > 0; i--) {
-      String key = oldestFirst.get(i);
-      if (catalog.bucket().readTags(key).containsKey(RetentionTier.TAG)) {
+  private void tagAuditRecords(List<String> keysOldestFirst)
+      throws IOException, InterruptedException {
+    for (int i = keysOldestFirst.size() - 2; i > 0; i--) {
+      String key = keysOldestFirst.get(i);
+      if (catalog.bucket().readTags(key).containsKey(RetentionTier.TAG_KEY)) {
         return;
       }
-      catalog.bucket().tag(key, RetentionTier.TAG, RetentionTier.HOURLY.tagValue());
+      catalog.bucket().replaceTags(key, RetentionTier.TAG_KEY, RetentionTier.HOURLY.tagValue());
     }
   }
 }

@@ -20,7 +20,7 @@ public enum RetentionTier {
    * to {@code hourly} or {@code manual} once a snapshot's retention period has expired. Objects
    * without this tag never expire.
    */
-  public static final String TAG = "retention";
+  public static final String TAG_KEY = "retention";
 
   private static final int MANUAL_DAYS = 90;
 
@@ -38,7 +38,7 @@ public enum RetentionTier {
   }
 
   /** Returns how many days to keep the snapshots of this tier. */
-  public int days(RetentionDays days) {
+  public int daysToKeep(RetentionDays days) {
     return switch (this) {
       case HOURLY -> days.hourly();
       case DAILY -> days.daily();
@@ -52,7 +52,7 @@ public enum RetentionTier {
    * Returns the first day of the week or month that contains {@code day}, for the weekly and
    * monthly tiers. For other tiers, returns the day itself.
    */
-  LocalDate periodStart(LocalDate day) {
+  LocalDate firstDayOfPeriod(LocalDate day) {
     return switch (this) {
       case WEEKLY -> day.with(TemporalAdjusters.previousOrSame(DayOfWeek.MONDAY));
       case MONTHLY -> day.withDayOfMonth(1);

@@ -18,7 +18,7 @@ public record SharedPrefixCheck(SnapshotCatalog catalog) {
    * How many of the newest snapshots to check: about two days of hourly snapshots. Each costs one
    * S3 request.
    */
-  private static final int MAX_CHECKED = 50;
+  private static final int MAX_SNAPSHOTS_CHECKED = 50;
 
   /**
    * How much older than the newest snapshot a checked one may be. Retention thins out the older
@@ -27,7 +27,7 @@ public record SharedPrefixCheck(SnapshotCatalog catalog) {
   private static final Duration MAX_AGE = Duration.ofDays(30);
 
   /** The fewest snapshots that can show two clusters alternating. They are checked at any age. */
-  private static final int MIN_CHECKED = 4;
+  private static final int MIN_SNAPSHOTS_CHECKED = 4;
 
   /** Reads a snapshot's metadata. */
   @FunctionalInterface
@@ -48,50 +48,54 @@ public record SharedPrefixCheck(SnapshotCatalog catalog) {
 
   /** Like {@link #findProblem()}, for a caller that learns more from the same requests. */
   public Optional<String> findProblem(Lookup lookup) throws IOException, InterruptedException {
-    Map<String, String> clusters = new TreeMap<>();
+    Map<String, String> descriptionsById = new TreeMap<>();
     String previousId = "";
-    Set<String> cameBack = new HashSet<>();
+    Set<String> reappearedIds = new HashSet<>();
     List<BucketException> refusals = new ArrayList<>();
-    for (ListedSnapshot listed : newest()) {
-      Optional<BucketObject> stored = Optional.empty();
+    for (ListedSnapshot snapshot : listSnapshotsToCheck()) {
+      Optional<BucketObject> object = Optional.empty();
       try {
-        stored = lookup.find(listed.name());
+        object = lookup.find(snapshot.name());
       } catch (BucketException failure) {
         if (!failure.isPermanentDenial()) {
           throw failure;
         }
         refusals.add(failure);
       }
-      String id = stored.flatMap(BucketObject::clusterId).orElse(previousId);
+      String id = object.flatMap(BucketObject::clusterId).orElse(previousId);
       if (!id.equals(previousId)) {
-        String cluster = stored.map(ObjectMetadata::describeCluster).orElseThrow();
-        if (clusters.putIfAbsent(id, cluster) != null) {
-          cameBack.add(id);
+        String description = object.map(ObjectMetadata::describeCluster).orElseThrow();
+        if (descriptionsById.putIfAbsent(id, description) != null) {
+          reappearedIds.add(id);
         }
         previousId = id;
       }
     }
-    if (cameBack.size() <= 1 && !refusals.isEmpty()) {
+    if (reappearedIds.size() <= 1 && !refusals.isEmpty()) {
       throw refusals.getFirst();
     }
-    return cameBack.size() > 1
+    return reappearedIds.size() > 1
         ? Optional.of(
             "Several clusters store their snapshots in %s: %s. You could restore the wrong cluster's data. Give each its own CLUSTER_NAME (the stack parameter ClusterName). After that, this warning clears within %s days, or sooner with frequent backups"
                 .formatted(
-                    catalog.keyPrefix(), String.join(", ", clusters.values()), MAX_AGE.toDays()))
+                    catalog.keyPrefix(),
+                    String.join(", ", descriptionsById.values()),
+                    MAX_AGE.toDays()))
         : Optional.empty();
   }
 
-  private List<ListedSnapshot> newest() throws IOException, InterruptedException {
-    // Skip the backups taken before a restore: with a wrong CLUSTER_NAME, a restore stores one
-    // snapshot of another cluster here.
+  private List<ListedSnapshot> listSnapshotsToCheck() throws IOException, InterruptedException {
+    // Skip the backups taken before a restore: with a wrong CLUSTER_NAME_PATTERN, a restore stores
+    // one snapshot of another cluster here.
     List<ListedSnapshot> snapshots =
-        catalog.list().stream().filter(listed -> !listed.name().isPreRestoreBackup()).toList();
-    long recent =
+        catalog.list().stream().filter(snapshot -> !snapshot.name().isPreRestoreBackup()).toList();
+    long recentCount =
         snapshots.stream()
-            .map(listed -> listed.name().scheduledAt())
+            .map(snapshot -> snapshot.name().scheduledAt())
             .filter(time -> time.plus(MAX_AGE).isAfter(snapshots.getFirst().name().scheduledAt()))
             .count();
-    return snapshots.stream().limit(Math.clamp(recent, MIN_CHECKED, MAX_CHECKED)).toList();
+    return snapshots.stream()
+        .limit(Math.clamp(recentCount, MIN_SNAPSHOTS_CHECKED, MAX_SNAPSHOTS_CHECKED))
+        .toList();
   }
 }

@@ -21,7 +21,7 @@ import vaultsnapshot.core.telemetry.Log;
  */
 public final class SizeDrop {
   /** How many snapshots in a row are searched for one that the function took. */
-  private static final int MAX_SEARCHED = 20;
+  private static final int MAX_SNAPSHOTS_SEARCHED = 20;
 
   /**
    * A little less than an hour, because the events of an hourly schedule aren't exactly punctual.
@@ -31,7 +31,7 @@ public final class SizeDrop {
   private final Receipt receipt;
   private final SnapshotCatalog catalog;
   private final Log log;
-  private Optional<List<SnapshotName>> listed = Optional.empty();
+  private Optional<List<SnapshotName>> cachedNames = Optional.empty();
 
   private SizeDrop(Receipt receipt, SnapshotCatalog catalog, Log log) {
     this.receipt = receipt;
@@ -51,74 +51,78 @@ public final class SizeDrop {
    *
    * @return the percentage; empty if there is no earlier snapshot, or its size can't be read
    */
-  public static Optional<Long> percent(Receipt receipt, SnapshotCatalog catalog, Log log)
+  public static Optional<Long> readLargestPercent(Receipt receipt, SnapshotCatalog catalog, Log log)
       throws InterruptedException {
     SizeDrop drop = new SizeDrop(receipt, catalog, log);
     List<Long> percentages = new ArrayList<>();
-    for (SnapshotName earlier : drop.baselines()) {
-      drop.compare(earlier).ifPresent(percentages::add);
+    for (SnapshotName baseline : drop.findBaselines()) {
+      drop.readDropPercentSince(baseline).ifPresent(percentages::add);
     }
     return percentages.stream().max(Long::compare);
   }
 
-  private Set<SnapshotName> baselines() throws InterruptedException {
-    Optional<SnapshotName> named = catalog.parseName(receipt.object().key());
-    if (named.isEmpty()) {
+  private Set<SnapshotName> findBaselines() throws InterruptedException {
+    Optional<SnapshotName> parsedName = catalog.parseName(receipt.object().key());
+    if (parsedName.isEmpty()) {
       // A repeated event has found a receipt that somebody copied from another prefix.
       return Set.of();
     }
-    SnapshotName own = named.get();
-    Optional<SnapshotName> previous = receipt.previousKey().flatMap(catalog::parseName);
-    if (previous.isEmpty()) {
+    SnapshotName newSnapshot = parsedName.get();
+    Optional<SnapshotName> previousSnapshot = receipt.previousKey().flatMap(catalog::parseName);
+    if (previousSnapshot.isEmpty()) {
       // The backup's own listing may have failed.
-      previous = earlierSnapshots(own).stream().findFirst();
+      previousSnapshot = listSnapshotsBefore(newSnapshot).stream().findFirst();
     }
-    Set<SnapshotName> references = new LinkedHashSet<>();
-    if (previous.isPresent()) {
-      references.add(previous.get());
-      if (!isFromFunction(previous.get())) {
-        lastOfFunctionBefore(previous.get()).ifPresent(references::add);
+    Set<SnapshotName> baselines = new LinkedHashSet<>();
+    if (previousSnapshot.isPresent()) {
+      baselines.add(previousSnapshot.get());
+      if (!isFromFunction(previousSnapshot.get())) {
+        findFunctionSnapshotBefore(previousSnapshot.get()).ifPresent(baselines::add);
       }
-      anHourBefore(own, previous.get()).ifPresent(references::add);
+      findSnapshotAnHourBefore(newSnapshot, previousSnapshot.get()).ifPresent(baselines::add);
     }
-    return references;
+    return baselines;
   }
 
-  private Optional<SnapshotName> lastOfFunctionBefore(SnapshotName name)
+  private Optional<SnapshotName> findFunctionSnapshotBefore(SnapshotName name)
       throws InterruptedException {
-    List<SnapshotName> newestFirst = earlierSnapshots(name);
-    for (SnapshotName each : newestFirst.stream().limit(MAX_SEARCHED).toList()) {
+    List<SnapshotName> newestFirst = listSnapshotsBefore(name);
+    for (SnapshotName each : newestFirst.stream().limit(MAX_SNAPSHOTS_SEARCHED).toList()) {
       if (isFromFunction(each)) {
         return Optional.of(each);
       }
     }
-    return newestFirst.stream().skip(MAX_SEARCHED).filter(each -> !each.isManual()).findFirst();
+    return newestFirst.stream()
+        .skip(MAX_SNAPSHOTS_SEARCHED)
+        .filter(each -> !each.isManual())
+        .findFirst();
   }
 
   /**
-   * Returns the newest scheduled snapshot that is about an hour older than {@code own}. Returns
-   * nothing unless the schedule has run more recently than an hour before {@code own}.
+   * Returns the newest scheduled snapshot that is about an hour older than {@code newSnapshot}.
+   * Returns nothing unless the schedule has run more recently than an hour before {@code
+   * newSnapshot}.
    */
-  private Optional<SnapshotName> anHourBefore(SnapshotName own, SnapshotName previous)
-      throws InterruptedException {
-    Instant limit = own.scheduledAt().minus(ABOUT_AN_HOUR);
-    Predicate<SnapshotName> isRecent = name -> name.scheduledAt().isAfter(limit);
-    if (own.isManual() || !isRecent.test(previous)) {
+  private Optional<SnapshotName> findSnapshotAnHourBefore(
+      SnapshotName newSnapshot, SnapshotName previousSnapshot) throws InterruptedException {
+    Instant anHourEarlier = newSnapshot.scheduledAt().minus(ABOUT_AN_HOUR);
+    Predicate<SnapshotName> isRecent = name -> name.scheduledAt().isAfter(anHourEarlier);
+    if (newSnapshot.isManual() || !isRecent.test(previousSnapshot)) {
       return Optional.empty();
     }
-    List<SnapshotName> scheduled =
-        earlierSnapshots(own).stream().filter(each -> !each.isManual()).toList();
-    return scheduled.stream().anyMatch(isRecent)
-        ? scheduled.stream().filter(isRecent.negate()).findFirst()
+    List<SnapshotName> scheduledSnapshots =
+        listSnapshotsBefore(newSnapshot).stream().filter(each -> !each.isManual()).toList();
+    return scheduledSnapshots.stream().anyMatch(isRecent)
+        ? scheduledSnapshots.stream().filter(isRecent.negate()).findFirst()
         : Optional.empty();
   }
 
   /** Returns the other snapshots before this one, newest first. The bucket is listed only once. */
-  private List<SnapshotName> earlierSnapshots(SnapshotName name) throws InterruptedException {
-    if (listed.isEmpty()) {
-      listed = Optional.of(list());
+  private List<SnapshotName> listSnapshotsBefore(SnapshotName name) throws InterruptedException {
+    if (cachedNames.isEmpty()) {
+      cachedNames = Optional.of(list());
     }
-    return listed.orElseThrow().stream()
+    return cachedNames.orElseThrow().stream()
         .filter(each -> SnapshotName.OLDEST_FIRST.compare(each, name) < 0)
         .filter(each -> !each.key().equals(receipt.object().key()))
         .toList();
@@ -144,19 +148,23 @@ public final class SizeDrop {
     }
   }
 
-  private Optional<Long> compare(SnapshotName previous) throws InterruptedException {
+  private Optional<Long> readDropPercentSince(SnapshotName previousSnapshot)
+      throws InterruptedException {
     try {
-      Optional<Receipt> before = catalog.findReceipt(previous);
-      return before.isPresent()
-          ? before.map(receipt::sizeDropPercent)
-          : catalog.find(previous).map(BucketObject::sizeBytes).map(receipt::sizeDropPercent);
+      Optional<Receipt> previousReceipt = catalog.findReceipt(previousSnapshot);
+      return previousReceipt.isPresent()
+          ? previousReceipt.map(receipt::sizeDropPercent)
+          : catalog
+              .find(previousSnapshot)
+              .map(BucketObject::sizeBytes)
+              .map(receipt::sizeDropPercent);
     } catch (IOException failure) {
       log.warn(
           "No size drop reported: the previous receipt can't be read",
           failure,
           explanation(
               "Skipped the check for a sudden drop in snapshot size, because the previous backup's receipt (.json metadata file) can't be read."),
-          field("receipt", previous.receiptKey()));
+          field("receipt", previousSnapshot.receiptKey()));
       return Optional.empty();
     }
   }

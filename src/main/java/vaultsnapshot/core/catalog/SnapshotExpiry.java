@@ -36,7 +36,7 @@ public final class SnapshotExpiry {
   private final Map<SnapshotName, RetentionPeriod> periods = new LinkedHashMap<>();
 
   /** The metadata that was read. Each snapshot's is also needed for its two neighbors. */
-  private final Map<SnapshotName, BucketObject> objects = new HashMap<>();
+  private final Map<SnapshotName, BucketObject> objectCache = new HashMap<>();
 
   public SnapshotExpiry(SnapshotCatalog catalog, SnapshotListing listing, RetentionDays days) {
     this.catalog = catalog;
@@ -59,7 +59,7 @@ public final class SnapshotExpiry {
    * Returns the snapshots whose retention period has expired by this time, most recently expired
    * first.
    */
-  public List<RetentionPeriod> expiredBy(Instant time) {
+  public List<RetentionPeriod> periodsExpiredBy(Instant time) {
     return periods.values().stream()
         .filter(period -> !period.end().isAfter(time))
         .sorted(Comparator.comparing(RetentionPeriod::end).reversed())
@@ -75,7 +75,7 @@ public final class SnapshotExpiry {
     try {
       return periodOf(name).isExpiredByTag(catalog.readRetentionTag(name))
           || !catalog.isListed(name);
-    } catch (BucketException unknown) {
+    } catch (BucketException unreadableTag) {
       return false;
     }
   }
@@ -85,16 +85,16 @@ public final class SnapshotExpiry {
    * of slack: if S3 expires a neighbor first, the period can seem up to a day longer, because it
    * counts from a later snapshot, or the snapshot has become the first of its day.
    */
-  public boolean mayHaveExpired(SnapshotName name) {
+  public boolean mayBeTaggedToExpire(SnapshotName name) {
     RetentionPeriod period = periods.get(name);
     if (period == null) {
       return false;
     }
-    Instant lastBackup = listing.newestTime();
-    Instant ruleApplies =
+    Instant lastBackupTime = listing.lastStoredAt();
+    Instant lifecycleExpiryTime =
         RetentionTag.expiryTimeOf(period.expiryTag(), period.snapshot().storedAt(), days);
-    return !ruleApplies.isAfter(lastBackup)
-        && period.end().isBefore(lastBackup.plus(Duration.ofDays(1)));
+    return !lifecycleExpiryTime.isAfter(lastBackupTime)
+        && period.end().isBefore(lastBackupTime.plus(Duration.ofDays(1)));
   }
 
   /**
@@ -103,25 +103,27 @@ public final class SnapshotExpiry {
    * Costs up to three S3 requests. If the snapshot or a neighbor can't be read, the longest period
    * applies, because a failed read must never shorten retention.
    */
-  public Instant expiryTime(RetentionPeriod period, Optional<String> tag)
+  public Instant findExpiryTimeOrLongest(RetentionPeriod period, Optional<String> tag)
       throws IOException, InterruptedException {
     return findExpiryTime(period, tag).orElse(period.extendedToLongestTier(days).end());
   }
 
   /**
    * Returns when a backup may tag a snapshot for expiration, or nothing if the answer depends on a
-   * snapshot that can't be read. {@link #expiryTime} assumes the longest period in that case.
+   * snapshot that can't be read. {@link #findExpiryTimeOrLongest} assumes the longest period in
+   * that case.
    */
   public Optional<Instant> findExpiryTime(RetentionPeriod period, Optional<String> tag)
       throws IOException, InterruptedException {
     Instant storedAt = period.snapshot().storedAt();
-    RetentionPeriod kept =
-        tag.map(value -> period.atLeast(RetentionTag.expiryTimeOf(value, storedAt, days)))
+    RetentionPeriod periodWithTag =
+        tag.map(value -> period.extendedTo(RetentionTag.expiryTimeOf(value, storedAt, days)))
             .orElse(period);
-    Instant longest = kept.extendedToLongestTier(days).end();
-    return longest.isAfter(kept.end())
-        ? isAtClusterChange(period.snapshot()).map(atChange -> atChange ? longest : kept.end())
-        : Optional.of(kept.end());
+    Instant longestExpiryTime = periodWithTag.extendedToLongestTier(days).end();
+    return longestExpiryTime.isAfter(periodWithTag.end())
+        ? isAtClusterChange(period.snapshot())
+            .map(isAtChange -> isAtChange ? longestExpiryTime : periodWithTag.end())
+        : Optional.of(periodWithTag.end());
   }
 
   /**
@@ -135,29 +137,30 @@ public final class SnapshotExpiry {
     int index = newestFirst.indexOf(snapshot);
     List<BucketObject> oldestFirst = new ArrayList<>();
     for (int i = Math.min(index + 1, newestFirst.size() - 1); i >= index - 1; i--) {
-      Optional<BucketObject> stored = find(newestFirst.get(i).name());
-      if (stored.isEmpty()) {
+      Optional<BucketObject> object = findObject(newestFirst.get(i).name());
+      if (object.isEmpty()) {
         return Optional.empty();
       }
-      oldestFirst.add(stored.get());
+      oldestFirst.add(object.get());
     }
     // Check the cluster-change metadata of only this snapshot and its newer neighbor. The older
     // neighbor's metadata describes an earlier change, between that neighbor and its predecessor.
     return Optional.of(
-        oldestFirst.reversed().stream().limit(2).anyMatch(ObjectMetadata::recordsClusterChange)
+        oldestFirst.reversed().stream().limit(2).anyMatch(ObjectMetadata::hasClusterChangeMark)
             || IntStream.range(1, oldestFirst.size())
                 .anyMatch(i ->
                     ObjectMetadata.clusterChangedBetween(
                         oldestFirst.get(i - 1), oldestFirst.get(i))));
   }
 
-  private Optional<BucketObject> find(SnapshotName name) throws IOException, InterruptedException {
-    if (!objects.containsKey(name)) {
+  private Optional<BucketObject> findObject(SnapshotName name)
+      throws IOException, InterruptedException {
+    if (!objectCache.containsKey(name)) {
       // Treat a refused request like a missing snapshot.
       Task.runOrEmptyOnPermanentFailure(() -> catalog.find(name))
           .flatMap(found -> found)
-          .ifPresent(stored -> objects.put(name, stored));
+          .ifPresent(object -> objectCache.put(name, object));
     }
-    return Optional.ofNullable(objects.get(name));
+    return Optional.ofNullable(objectCache.get(name));
   }
 }

@@ -44,12 +44,12 @@ public record SpareKey(
    * The format's name and version. It is the HKDF info of the key derivation, and the start of
    * AES-GCM's additional authenticated data.
    */
-  public static final String LABEL = "vault-snapshot spare key 1";
+  public static final String FORMAT_LABEL = "vault-snapshot spare key 1";
 
   private static final String VERSION_FIELD = "spareKeyVersion";
-  private static final long VERSION = 1;
-  private static final String BASE64 = "[A-Za-z0-9+/]+={0,2}";
-  private static final String SHA256 = "[0-9a-f]{64}";
+  private static final long FORMAT_VERSION = 1;
+  private static final String BASE64_REGEX = "[A-Za-z0-9+/]+={0,2}";
+  private static final String SHA256_REGEX = "[0-9a-f]{64}";
 
   /**
    * Parses the text of a spare key file.
@@ -59,30 +59,30 @@ public record SpareKey(
   public static SpareKey fromJson(String name, String text) throws ExplainedException {
     JsonObject json = Json.parseObject(text).orElseGet(JsonObject::new);
     Optional<Long> version = Json.wholeNumber(json, VERSION_FIELD);
-    if (version.isEmpty() || version.get() != VERSION) {
+    if (version.isEmpty() || version.get() != FORMAT_VERSION) {
       throw new ExplainedException(
           Printable.escapeLine(name)
-              + (version.orElse(0L) > VERSION
+              + (version.orElse(0L) > FORMAT_VERSION
                   ? " is a spare key in a newer format. Use a newer version of vault-snapshot."
                   : " isn't a spare key file, or is incomplete, so it can't decrypt snapshots. Use an intact copy of the file that 'vault-snapshot spare-key' created."));
     }
-    Fields fields = new Fields(name, json);
+    FieldReader fields = new FieldReader(name, json);
     return new SpareKey(
-        fields.text("createdAt", "[0-9T:.-]{19,29}Z"),
-        fields.text("kmsKeyArn", SealFingerprint.KMS_KEY.pattern()),
-        fields.base64("kmsCiphertext"),
+        fields.requireText("createdAt", "[0-9T:.-]{19,29}Z"),
+        fields.requireText("kmsKeyArn", SealFingerprint.KMS_KEY_ARN_PATTERN.pattern()),
+        fields.requireBase64("kmsCiphertext"),
         Json.wholeNumber(json, "threshold")
-            .filter(keys -> keys >= 1 && keys <= 255)
+            .filter(keyCount -> keyCount >= 1 && keyCount <= 255)
             .orElseThrow(() -> fields.damagedError("threshold"))
             .intValue(),
-        fields.text("rootKeyEntrySha256", SHA256),
-        fields.text("recoveryKeyEntrySha256", SHA256),
-        fields.base64("salt"),
-        fields.base64("encryptedRootKey"));
+        fields.requireText("rootKeyEntrySha256", SHA256_REGEX),
+        fields.requireText("recoveryKeyEntrySha256", SHA256_REGEX),
+        fields.requireBase64("salt"),
+        fields.requireBase64("encryptedRootKey"));
   }
 
-  private record Fields(String name, JsonObject json) {
-    String text(String field, String pattern) throws ExplainedException {
+  private record FieldReader(String name, JsonObject json) {
+    String requireText(String field, String pattern) throws ExplainedException {
       return Json.text(json, field)
           .filter(value -> value.matches(pattern))
           .orElseThrow(() -> damagedError(field));
@@ -92,8 +92,8 @@ public record SpareKey(
      * Returns a base64 field. Accepts only the canonical encoding, because otherwise a changed
      * character could decode to the same bytes and go unnoticed.
      */
-    String base64(String field) throws ExplainedException {
-      String value = text(field, BASE64);
+    String requireBase64(String field) throws ExplainedException {
+      String value = requireText(field, BASE64_REGEX);
       if (value.length() % 4 != 0
           || !Base64.getEncoder().encodeToString(Base64.getDecoder().decode(value)).equals(value)) {
         throw damagedError(field);
@@ -118,7 +118,7 @@ public record SpareKey(
   }
 
   public String toJson() {
-    JsonObject json = Json.of(VERSION_FIELD, VERSION);
+    JsonObject json = Json.of(VERSION_FIELD, FORMAT_VERSION);
     json.asMap().putAll(RecordJson.toObject(this).asMap());
     return RecordJson.format(json);
   }
@@ -131,7 +131,7 @@ public record SpareKey(
   public byte[] additionalAuthenticatedData() {
     return String.join(
             "\n",
-            LABEL,
+            FORMAT_LABEL,
             createdAt,
             kmsKeyArn,
             kmsCiphertext,
@@ -143,12 +143,12 @@ public record SpareKey(
   }
 
   /** Returns whether {@code arn} is the spare key's KMS key, or a replica of it. */
-  public boolean isFor(String arn) {
+  public boolean isForKmsKey(String arn) {
     return SealFingerprint.withoutReplicaRegion(arn)
         .equals(SealFingerprint.withoutReplicaRegion(kmsKeyArn));
   }
 
-  public SpareKey withEncryptedRootKey(String encrypted) {
+  public SpareKey withEncryptedRootKey(String ciphertext) {
     return new SpareKey(
         createdAt,
         kmsKeyArn,
@@ -157,6 +157,6 @@ public record SpareKey(
         rootKeyEntrySha256,
         recoveryKeyEntrySha256,
         salt,
-        encrypted);
+        ciphertext);
   }
 }

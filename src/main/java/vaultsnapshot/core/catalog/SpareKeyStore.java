@@ -34,15 +34,15 @@ public record SpareKeyStore(Bucket bucket) {
   }
 
   /** Stores a spare key, and returns the new object's S3 key. */
-  public String add(SpareKey spare) throws BucketException, InterruptedException {
-    String json = spare.toJson();
+  public String add(SpareKey spareKey) throws BucketException, InterruptedException {
+    String json = spareKey.toJson();
     // Put a hash of the content in the S3 key, because two commands can run in the same second, and
     // a spare key must never be overwritten.
     String key =
         "%s%s-%.8s.json"
             .formatted(
                 prefix(),
-                SnapshotName.formatTime(Instant.parse(spare.createdAt())),
+                SnapshotName.formatTime(Instant.parse(spareKey.createdAt())),
                 Sha256.hex(json.getBytes(StandardCharsets.UTF_8)));
     bucket.putIdempotently(key, json);
     return key;

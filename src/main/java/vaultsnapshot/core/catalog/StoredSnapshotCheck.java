@@ -22,10 +22,10 @@ import vaultsnapshot.core.text.Printable;
  * @param onBytes receives the number of bytes read so far, beginning with 0
  */
 public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongConsumer onBytes) {
-  private static final String MISSING_RECEIPT = "The receipt is missing";
+  private static final String MISSING_RECEIPT_MESSAGE = "The receipt is missing";
 
   /** The prefix of a moved snapshot's problem. Don't reword it: stored audit records contain it. */
-  public static final String MOVED = "The snapshot is intact, but was stored under ";
+  public static final String MOVED_MESSAGE_PREFIX = "The snapshot is intact, but was stored under ";
 
   /**
    * The result of a check, which keeps the snapshot's own problems apart from an unreadable
@@ -37,7 +37,7 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
 
   private record ReceiptLookup(Optional<Receipt> receipt, Optional<String> error) {
     List<String> problems() {
-      return receipt.isPresent() ? List.of() : List.of(error.orElse(MISSING_RECEIPT));
+      return receipt.isPresent() ? List.of() : List.of(error.orElse(MISSING_RECEIPT_MESSAGE));
     }
   }
 
@@ -48,12 +48,14 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
    * @param isExpiring tells whether S3 may have expired the receipt before the snapshot. It only
    *     runs if the receipt is missing
    */
-  public SnapshotResult check(SnapshotName name, BucketObject version, Task<Boolean> isExpiring)
+  public SnapshotResult check(
+      SnapshotName name, BucketObject objectVersion, Task<Boolean> isExpiring)
       throws IOException, InterruptedException {
     ReceiptLookup lookup = lookUpReceipt(name);
-    boolean excused = lookup.problems().equals(List.of(MISSING_RECEIPT)) && isExpiring.run();
-    List<String> problems = excused ? List.of() : lookup.problems();
-    return check(version, new SealFingerprint.Collector(), lookup.receipt(), problems);
+    boolean hasReceiptExpired =
+        lookup.problems().equals(List.of(MISSING_RECEIPT_MESSAGE)) && isExpiring.run();
+    List<String> problems = hasReceiptExpired ? List.of() : lookup.problems();
+    return check(objectVersion, new SealFingerprint.Collector(), lookup.receipt(), problems);
   }
 
   /**
@@ -61,25 +63,25 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
    * unreadable receipt doesn't count as a problem of the snapshot.
    */
   public RestoreCheckResult checkForRestore(
-      SnapshotName name, BucketObject version, SealFingerprint.Collector seal)
+      SnapshotName name, BucketObject objectVersion, SealFingerprint.Collector sealCollector)
       throws IOException, InterruptedException {
     ReceiptLookup lookup = lookUpReceipt(name);
     return new RestoreCheckResult(
-        check(version, seal, lookup.receipt(), List.of()), lookup.error());
+        check(objectVersion, sealCollector, lookup.receipt(), List.of()), lookup.error());
   }
 
   private SnapshotResult check(
-      BucketObject version,
-      SealFingerprint.Collector seal,
+      BucketObject objectVersion,
+      SealFingerprint.Collector sealCollector,
       Optional<Receipt> receipt,
       List<String> receiptProblems)
       throws IOException, InterruptedException {
     List<String> problems = new ArrayList<>();
     Optional<VerifiedSnapshot> content = Optional.empty();
-    Optional<String> unreadable = version.whyNotReadable(catalog.bucket().settings());
+    Optional<String> unreadable = objectVersion.whyNotReadable(catalog.bucket().settings());
     if (unreadable.isEmpty()) {
       try {
-        content = Optional.of(catalog.verify(version, onBytes, cores, seal));
+        content = Optional.of(catalog.verify(objectVersion, onBytes, cores, sealCollector));
       } catch (DamagedArchiveException damaged) {
         problems.add(damaged.getMessage());
       }
@@ -87,42 +89,46 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
       problems.add("The snapshot can't be read. " + unreadable.get());
     }
     problems.addAll(receiptProblems);
-    receipt.ifPresent(expected -> problems.addAll(differences(version, expected)));
-    content.ifPresent(found -> {
-      problems.addAll(differences(version, found));
-      receipt.ifPresent(expected -> problems.addAll(differences(expected, found)));
+    receipt.ifPresent(expected -> problems.addAll(differences(objectVersion, expected)));
+    content.ifPresent(verifiedContent -> {
+      problems.addAll(differences(objectVersion, verifiedContent));
+      receipt.ifPresent(expected -> problems.addAll(differences(expected, verifiedContent)));
     });
-    Optional<String> oldPrefix = receipt.flatMap(expected -> oldPrefix(version, expected));
+    Optional<String> oldPrefix = receipt.flatMap(expected -> oldPrefix(objectVersion, expected));
     // Another prefix always causes one problem, so everything else matches.
     if (oldPrefix.isPresent() && problems.size() == 1) {
       problems.set(
           0,
-          MOVED + Printable.escapeLine(oldPrefix.get()) + ", so it may belong to another cluster");
+          MOVED_MESSAGE_PREFIX
+              + Printable.escapeLine(oldPrefix.get())
+              + ", so it may belong to another cluster");
     }
-    return new SnapshotResult(version.key(), version.sizeBytes(), content, problems);
+    return new SnapshotResult(objectVersion.key(), objectVersion.sizeBytes(), content, problems);
   }
 
   /** Returns whether a snapshot's only problem is that its receipt has another S3 prefix. */
   public static boolean isOnlyMoved(SnapshotResult result) {
-    return result.problems().stream().anyMatch(problem -> problem.startsWith(MOVED));
+    return result.problems().stream().anyMatch(problem -> problem.startsWith(MOVED_MESSAGE_PREFIX));
   }
 
   /** Returns the prefix of the receipt's S3 key, if the object's key differs only in its prefix. */
-  private static Optional<String> oldPrefix(BucketObject stored, Receipt receipt) {
-    String old = receipt.object().key();
-    int slash = old.lastIndexOf('/');
-    return slash >= 0 && !old.equals(stored.key()) && stored.key().endsWith(old.substring(slash))
-        ? Optional.of(old.substring(0, slash + 1))
+  private static Optional<String> oldPrefix(BucketObject bucketObject, Receipt receipt) {
+    String keyInReceipt = receipt.object().key();
+    int slash = keyInReceipt.lastIndexOf('/');
+    return slash >= 0
+            && !keyInReceipt.equals(bucketObject.key())
+            && bucketObject.key().endsWith(keyInReceipt.substring(slash))
+        ? Optional.of(keyInReceipt.substring(0, slash + 1))
         : Optional.empty();
   }
 
   /** Reads the receipt, and adds a problem if it is missing or describes another object. */
   public Optional<Receipt> checkReceipt(
-      SnapshotName name, BucketObject stored, List<String> problems)
+      SnapshotName name, BucketObject bucketObject, List<String> problems)
       throws IOException, InterruptedException {
     ReceiptLookup lookup = lookUpReceipt(name);
     problems.addAll(lookup.problems());
-    lookup.receipt().ifPresent(receipt -> problems.addAll(differences(stored, receipt)));
+    lookup.receipt().ifPresent(receipt -> problems.addAll(differences(bucketObject, receipt)));
     return lookup.receipt();
   }
 
@@ -142,21 +148,23 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
   }
 
   /** Returns the differences between a receipt and the object that it should describe. */
-  private static List<String> differences(BucketObject stored, Receipt receipt) {
+  private static List<String> differences(BucketObject bucketObject, Receipt receipt) {
     List<String> differences = new ArrayList<>();
     Receipt.StoredObject expected = receipt.object();
-    compare(differences, "key", expected.key(), stored.key());
-    compare(differences, "size", expected.sizeBytes(), stored.sizeBytes());
-    stored.crc32c().ifPresent(crc32c -> compare(differences, "CRC32C", expected.crc32c(), crc32c));
-    stored
+    addIfDifferent(differences, "key", expected.key(), bucketObject.key());
+    addIfDifferent(differences, "size", expected.sizeBytes(), bucketObject.sizeBytes());
+    bucketObject
+        .crc32c()
+        .ifPresent(crc32c -> addIfDifferent(differences, "CRC32C", expected.crc32c(), crc32c));
+    bucketObject
         .clusterId()
-        .ifPresent(
-            id -> compare(differences, "cluster ID", receipt.cluster().id().orElse("none"), id));
+        .ifPresent(id ->
+            addIfDifferent(differences, "cluster ID", receipt.cluster().id().orElse("none"), id));
     return differences;
   }
 
-  private static List<String> differences(BucketObject stored, VerifiedSnapshot content) {
-    return stored.crc32c().stream()
+  private static List<String> differences(BucketObject bucketObject, VerifiedSnapshot content) {
+    return bucketObject.crc32c().stream()
         .filter(crc32c -> !crc32c.equals(content.crc32c()))
         .map(crc32c -> "The CRC32C is " + content.crc32c() + ", but S3 reports " + crc32c)
         .toList();
@@ -165,13 +173,13 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
   private static List<String> differences(Receipt receipt, VerifiedSnapshot content) {
     List<String> differences = new ArrayList<>();
     Receipt.Content expected = receipt.content();
-    compare(differences, "SHA-256", receipt.object().sha256(), content.sha256());
-    compare(differences, "Raft index", expected.raftIndex(), content.meta().index());
-    compare(differences, "number of entries", expected.entries(), content.entryCount());
+    addIfDifferent(differences, "SHA-256", receipt.object().sha256(), content.sha256());
+    addIfDifferent(differences, "Raft index", expected.raftIndex(), content.meta().index());
+    addIfDifferent(differences, "number of entries", expected.entries(), content.entryCount());
     return differences;
   }
 
-  private static void compare(
+  private static void addIfDifferent(
       List<String> differences, String property, Object expected, Object actual) {
     if (!expected.equals(actual)) {
       differences.add("The " + property + " is " + actual + ", but the receipt says " + expected);

@@ -26,7 +26,7 @@ public record Environment(Map<String, String> variables, InputProblems problems)
    *
    * @param description what the variable contains, such as "the name of the S3 bucket"
    */
-  public String required(String name, String description) {
+  public String textOrReportMissing(String name, String description) {
     return text(name)
         .orElseGet(() -> {
           problems.add(name, "isn't set. Set it to " + description);

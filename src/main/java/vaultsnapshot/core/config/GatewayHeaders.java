@@ -12,17 +12,17 @@ import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Json;
 
 /** The HTTP headers that a gateway in front of Vault requires. Their values are secrets. */
-public record GatewayHeaders(Map<String, Secret> byName) {
+public record GatewayHeaders(Map<String, Secret> valuesByName) {
   public static final GatewayHeaders NONE = new GatewayHeaders(Map.of());
 
-  private static final Pattern NAME = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
-  private static final Pattern VALUE = Pattern.compile("[ -~\\t]*");
+  private static final Pattern NAME_PATTERN = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
+  private static final Pattern VALUE_PATTERN = Pattern.compile("[ -~\\t]*");
 
   /**
    * Matches the names of headers that users may not configure, because this client sets them
    * itself. Vault's CLI also refuses custom headers that start with X-Vault-.
    */
-  private static final Pattern RESERVED =
+  private static final Pattern RESERVED_NAME_PATTERN =
       Pattern.compile(
           "(?i)X-Vault-.*|Host|Connection|Expect|Content-Length|(Accept|Transfer)-Encoding");
 
@@ -39,7 +39,7 @@ public record GatewayHeaders(Map<String, Secret> byName) {
    * only if {@code problems} is empty. Error messages quote neither names nor values, because a
    * user may have swapped them and put a secret into the name.
    */
-  public static GatewayHeaders read(String subject, String text, InputProblems problems) {
+  public static GatewayHeaders read(String settingName, String text, InputProblems problems) {
     Optional<JsonObject> json = Json.parseHandWritten(text);
     Optional<String> problem =
         json.isEmpty()
@@ -49,7 +49,7 @@ public record GatewayHeaders(Map<String, Secret> byName) {
                 .flatMap(name -> findProblem(name, Json.text(json.get(), name)).stream())
                 .findFirst();
     if (problem.isPresent()) {
-      problems.add(subject, problem.get());
+      problems.add(settingName, problem.get());
       return NONE;
     }
     Map<String, Secret> headers = new LinkedHashMap<>();
@@ -60,12 +60,12 @@ public record GatewayHeaders(Map<String, Secret> byName) {
   }
 
   private static Optional<String> findProblem(String name, Optional<String> value) {
-    if (!NAME.matcher(name).matches()) {
+    if (!NAME_PATTERN.matcher(name).matches()) {
       return Optional.of("has an invalid header name. Names can't contain spaces or colons");
-    } else if (RESERVED.matcher(name).matches()) {
+    } else if (RESERVED_NAME_PATTERN.matcher(name).matches()) {
       return Optional.of(
           "has a reserved header. Remove Host, Connection, Expect, Content-Length, Accept-Encoding, Transfer-Encoding, and any header that starts with X-Vault-");
-    } else if (value.filter(text -> VALUE.matcher(text.strip()).matches()).isEmpty()) {
+    } else if (value.filter(text -> VALUE_PATTERN.matcher(text.strip()).matches()).isEmpty()) {
       return Optional.of(
           "has an invalid value. Each header value must be a quoted, single-line ASCII string");
     }
@@ -73,7 +73,7 @@ public record GatewayHeaders(Map<String, Secret> byName) {
   }
 
   public boolean isEmpty() {
-    return byName.isEmpty();
+    return valuesByName.isEmpty();
   }
 
   /**
@@ -81,7 +81,7 @@ public record GatewayHeaders(Map<String, Secret> byName) {
    * "Bearer TOKEN".
    */
   public List<Secret> secrets() {
-    return byName.values().stream()
+    return valuesByName.values().stream()
         .map(Secret::value)
         .filter(value -> value.length() >= MIN_SECRET_LENGTH)
         .flatMap(value ->
@@ -94,7 +94,7 @@ public record GatewayHeaders(Map<String, Secret> byName) {
   /** Returns the headers as a JSON object of names and values, as in {@code VAULT_HEADERS}. */
   public Secret toJson() {
     JsonObject json = new JsonObject();
-    byName.forEach((name, value) -> json.addProperty(name, value.value()));
+    valuesByName.forEach((name, value) -> json.addProperty(name, value.value()));
     return new Secret(json.toString());
   }
 }

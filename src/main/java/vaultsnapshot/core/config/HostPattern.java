@@ -12,30 +12,31 @@ import vaultsnapshot.core.errors.InputProblems;
  * As in certificates, {@code *} stands for exactly one DNS label.
  *
  * @param host the host name in lower case, without {@code *.}
- * @param wildcard whether the pattern begins with {@code *.}
+ * @param hasWildcard whether the pattern begins with {@code *.}
  * @param port the only allowed port; empty allows every port
  */
-public record HostPattern(String host, boolean wildcard, Optional<Integer> port) {
+public record HostPattern(String host, boolean hasWildcard, Optional<Integer> port) {
   private static final Pattern SYNTAX =
       Pattern.compile(
           "(\\*\\.)?([a-z0-9](?:[a-z0-9._-]*[a-z0-9])?|\\[[0-9a-f:.]+])(?::(\\d{1,5}))?");
 
   /**
    * Parses a pattern. If {@code text} isn't valid, adds a problem about the setting named {@code
-   * subject}, and returns empty.
+   * settingName}, and returns empty.
    */
-  public static Optional<HostPattern> read(String subject, String text, InputProblems problems) {
+  public static Optional<HostPattern> read(
+      String settingName, String text, InputProblems problems) {
     Matcher matcher = SYNTAX.matcher(text.toLowerCase(Locale.ROOT));
     if (matcher.matches()) {
       Optional<Integer> port = Optional.ofNullable(matcher.group(3)).map(Integer::valueOf);
       HostPattern pattern = new HostPattern(matcher.group(2), matcher.group(1) != null, port);
       // A wildcard must not match a whole top-level domain.
-      if (!pattern.wildcard || pattern.host.contains(".")) {
+      if (!pattern.hasWildcard || pattern.host.contains(".")) {
         return Optional.of(pattern);
       }
     }
     problems.add(
-        subject,
+        settingName,
         "must be a list of hosts, such as vault-1.example.com,*.vault.example.com,10.0.0.7:8200");
     return Optional.empty();
   }
@@ -47,7 +48,7 @@ public record HostPattern(String host, boolean wildcard, Optional<Integer> port)
   }
 
   private boolean matchesHost(String name) {
-    if (!wildcard) {
+    if (!hasWildcard) {
       return name.equals(host);
     }
     int dot = name.indexOf('.');

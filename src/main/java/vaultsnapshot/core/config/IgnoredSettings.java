@@ -11,10 +11,10 @@ import vaultsnapshot.core.errors.InputProblems;
  *
  * @param skippedCaCertificates a description of each CA certificate that Java can't parse
  * @param emptyCaFile the file in VAULT_CACERT if it is empty
- * @param variables the names of the environment variables that are set, but ignored
+ * @param variableNames the names of the environment variables that are set, but ignored
  */
 public record IgnoredSettings(
-    List<String> skippedCaCertificates, Optional<String> emptyCaFile, List<String> variables) {
+    List<String> skippedCaCertificates, Optional<String> emptyCaFile, List<String> variableNames) {
   public static final IgnoredSettings NONE =
       new IgnoredSettings(List.of(), Optional.empty(), List.of());
 
@@ -24,10 +24,10 @@ public record IgnoredSettings(
     describeSkippedCaCertificates().ifPresent(sentences::add);
     emptyCaFile.ifPresent(
         file -> sentences.add("VAULT_CACERT is '%s', which is an empty file".formatted(file)));
-    if (!variables.isEmpty()) {
+    if (!variableNames.isEmpty()) {
       sentences.add(
           "These variables are set, but vault-snapshot ignores them: "
-              + String.join(", ", variables));
+              + String.join(", ", variableNames));
     }
     return sentences;
   }

@@ -12,49 +12,50 @@ import org.jspecify.annotations.Nullable;
 
 /** Tells an HTTP client which connections use a proxy. */
 public final class ProxyRoutes extends DefaultRoutePlanner {
-  private final ProxySettings https;
-  private final ProxySettings http;
+  private final ProxySettings httpsProxy;
+  private final ProxySettings httpProxy;
 
   /**
    * Creates a route planner with separate proxy settings for each URL scheme.
    *
-   * @param https the proxy settings for https addresses
-   * @param http the proxy settings for http addresses
+   * @param httpsProxy the proxy settings for https addresses
+   * @param httpProxy the proxy settings for http addresses
    */
-  public ProxyRoutes(ProxySettings https, ProxySettings http) {
+  public ProxyRoutes(ProxySettings httpsProxy, ProxySettings httpProxy) {
     super(null);
-    this.https = https;
-    this.http = http;
+    this.httpsProxy = httpsProxy;
+    this.httpProxy = httpProxy;
   }
 
   @Override
   protected @Nullable HttpHost determineProxy(HttpHost target, HttpContext context) {
-    ProxySettings settings = target.getSchemeName().equals("https") ? https : http;
+    ProxySettings settings = target.getSchemeName().equals("https") ? httpsProxy : httpProxy;
     if (settings.isSocks()) {
       // The socket uses that proxy, so the HTTP client sees a direct connection.
       return null;
     }
-    return settings.proxyFor(URI.create(target.toURI())).map(ProxyRoutes::host).orElse(null);
+    return settings.proxyFor(URI.create(target.toURI())).map(ProxyRoutes::toHttpHost).orElse(null);
   }
 
   /** Returns a provider of the proxies' credentials. */
-  public static CredentialsProvider credentials(ProxySettings... proxies) {
+  public static CredentialsProvider credentialsProvider(ProxySettings... proxies) {
     BasicCredentialsProvider provider = new BasicCredentialsProvider();
     for (ProxySettings settings : proxies) {
       if (settings.proxy().isPresent()
           && !settings.isSocks()
           && settings.credentials().isPresent()) {
-        String[] parts = settings.credentials().get().value().split(":", 2);
+        String[] userAndPassword = settings.credentials().get().value().split(":", 2);
         provider.setCredentials(
-            new AuthScope(host(settings.proxy().get())),
+            new AuthScope(toHttpHost(settings.proxy().get())),
             new UsernamePasswordCredentials(
-                parts[0], (parts.length > 1 ? parts[1] : "").toCharArray()));
+                userAndPassword[0],
+                (userAndPassword.length > 1 ? userAndPassword[1] : "").toCharArray()));
       }
     }
     return provider;
   }
 
-  private static HttpHost host(URI address) {
+  private static HttpHost toHttpHost(URI address) {
     return new HttpHost(address.getScheme(), address.getHost(), address.getPort());
   }
 }

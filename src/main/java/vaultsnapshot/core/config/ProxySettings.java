@@ -15,19 +15,19 @@ import java.util.Optional;
  *
  * @param proxy the proxy's address, without user name and password. Its scheme is http or socks5
  * @param credentials the user name and password for the proxy, separated by a colon
- * @param excluded the entries of {@code NO_PROXY}
+ * @param noProxyEntries the entries of {@code NO_PROXY}
  * @param vaultProxyVariable the Vault variable that names the proxy, if any. Such a proxy is used
  *     for all hosts, even for loopback
  */
 public record ProxySettings(
     Optional<URI> proxy,
     Optional<Secret> credentials,
-    List<String> excluded,
+    List<String> noProxyEntries,
     Optional<String> vaultProxyVariable) {
   public static final ProxySettings NONE =
       new ProxySettings(Optional.empty(), Optional.empty(), List.of(), Optional.empty());
 
-  private static final String SOCKS = "socks5";
+  private static final String SOCKS_SCHEME = "socks5";
 
   /** Vault's own proxy variables, in their order of precedence. */
   private static final List<String> VAULT_PROXY_VARIABLES =
@@ -64,19 +64,23 @@ public record ProxySettings(
   }
 
   private static ProxySettings read(Environment environment, String variable, boolean allowsSocks) {
-    Optional<String> value = text(environment, variable);
+    Optional<String> value = textInEitherCase(environment, variable);
     if (value.isEmpty()) {
       return NONE;
     }
     String url = value.get().contains("://") ? value.get() : "http://" + value.get();
-    List<String> excluded =
-        Arrays.stream(text(environment, "NO_PROXY").orElse("").toLowerCase(Locale.ROOT).split(","))
+    List<String> noProxyEntries =
+        Arrays.stream(
+                textInEitherCase(environment, "NO_PROXY")
+                    .orElse("")
+                    .toLowerCase(Locale.ROOT)
+                    .split(","))
             .map(String::strip)
             .filter(entry -> !entry.isEmpty())
             .toList();
     try {
       URI uri = new URI(url);
-      boolean isSocks = allowsSocks && namesSocks(url);
+      boolean isSocks = allowsSocks && isSocksUrl(url);
       // A token can be a valid host name, and would then appear in errors and DNS queries.
       if ((isSocks || "http".equalsIgnoreCase(uri.getScheme()))
           && uri.getHost() != null
@@ -85,12 +89,12 @@ public record ProxySettings(
         int port = uri.getPort() >= 0 ? uri.getPort() : isSocks ? 1080 : 80;
         return new ProxySettings(
             Optional.of(
-                URI.create((isSocks ? SOCKS : "http") + "://" + uri.getHost() + ":" + port)),
+                URI.create((isSocks ? SOCKS_SCHEME : "http") + "://" + uri.getHost() + ":" + port)),
             Optional.ofNullable(uri.getUserInfo()).map(Secret::new),
-            excluded,
+            noProxyEntries,
             Optional.of(variable)
                 .filter(VAULT_PROXY_VARIABLES::contains)
-                .map(environment.problems()::nameOf));
+                .map(environment.problems()::displayNameOf));
       }
     } catch (URISyntaxException unreadable) {
       // Continue to the error message below. It doesn't quote the URL, which can contain a
@@ -109,38 +113,40 @@ public record ProxySettings(
   /**
    * Returns whether a proxy variable's value names a SOCKS5 proxy. Go treats both schemes alike.
    */
-  public static boolean namesSocks(String url) {
+  public static boolean isSocksUrl(String url) {
     return url.matches("(?i)socks5h?://.*");
   }
 
-  private static Optional<String> text(Environment environment, String name) {
+  private static Optional<String> textInEitherCase(Environment environment, String name) {
     return environment.text(name).or(() -> environment.text(name.toLowerCase(Locale.ROOT)));
   }
 
   /** Returns the proxy for {@code address}, or empty if the connection must be direct. */
   public Optional<URI> proxyFor(URI address) {
-    boolean direct =
+    boolean isDirect =
         VaultAddressParser.isLoopback(address)
-            || excluded.stream().anyMatch(entry -> excludes(entry, address));
-    return direct && vaultProxyVariable.isEmpty() ? Optional.empty() : proxy;
+            || noProxyEntries.stream().anyMatch(entry -> matchesNoProxyEntry(entry, address));
+    return isDirect && vaultProxyVariable.isEmpty() ? Optional.empty() : proxy;
   }
 
   public boolean isSocks() {
-    return proxy.filter(address -> address.getScheme().equals(SOCKS)).isPresent();
+    return proxy.filter(address -> address.getScheme().equals(SOCKS_SCHEME)).isPresent();
   }
 
   /** Returns whether requests to an address would leave this machine without TLS. */
   public boolean sendsPlaintextOffHost(URI address) {
     return address.getScheme().equals("http")
-        && proxyFor(address).filter(via -> !VaultAddressParser.isLoopback(via)).isPresent();
+        && proxyFor(address)
+            .filter(proxyAddress -> !VaultAddressParser.isLoopback(proxyAddress))
+            .isPresent();
   }
 
-  private static boolean excludes(String entry, URI address) {
+  private static boolean matchesNoProxyEntry(String entry, URI address) {
     String host = VaultAddressParser.host(address).toLowerCase(Locale.ROOT);
     if (entry.contains("/")) {
       return isInNetwork(host, entry);
     }
-    String port = port(address);
+    String port = portSuffix(address);
     String name = entry.endsWith(port) ? entry.substring(0, entry.length() - port.length()) : entry;
     return name.equals("*")
         || name.equals(host)
@@ -152,7 +158,7 @@ public record ProxySettings(
    * Returns the address's port with a leading colon, such as {@code :443}. {@link URI#getPort}
    * isn't used, because it finds no port if the host name contains an underscore.
    */
-  private static String port(URI address) {
+  private static String portSuffix(URI address) {
     String authority = address.getRawAuthority();
     if (authority.matches(".*:[0-9]+")) {
       return authority.substring(authority.lastIndexOf(':'));
@@ -164,11 +170,13 @@ public record ProxySettings(
   private static boolean isInNetwork(String host, String network) {
     try {
       String[] parts = network.split("/", 2);
-      byte[] first = InetAddress.ofLiteral(parts[0]).getAddress();
+      byte[] networkAddress = InetAddress.ofLiteral(parts[0]).getAddress();
       byte[] address = InetAddress.ofLiteral(host.replaceAll("[\\[\\]]", "")).getAddress();
-      int bits = Integer.parseInt(parts[1]);
-      int differentBits = new BigInteger(1, first).xor(new BigInteger(1, address)).bitLength();
-      return first.length == address.length && first.length * Byte.SIZE - differentBits >= bits;
+      int prefixLength = Integer.parseInt(parts[1]);
+      int differentBits =
+          new BigInteger(1, networkAddress).xor(new BigInteger(1, address)).bitLength();
+      return networkAddress.length == address.length
+          && networkAddress.length * Byte.SIZE - differentBits >= prefixLength;
     } catch (IllegalArgumentException notAnAddress) {
       return false;
     }

@@ -13,7 +13,7 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
    * The retention that applies while the configured retention is unknown. Scheduled snapshots then
    * never expire. Manual snapshots still do, because their period doesn't depend on this setting.
    */
-  public static final RetentionDays FOR_EVER = new RetentionDays(99_999, 99_999, 99_999, 99_999);
+  public static final RetentionDays FOREVER = new RetentionDays(99_999, 99_999, 99_999, 99_999);
 
   /**
    * The environment variable with the four periods. It is set for the Lambda functions, but not for
@@ -21,19 +21,19 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
    */
   private static final String VARIABLE = "RETENTION_DAYS";
 
-  private static final String EXPECTED =
+  private static final String VALUE_DESCRIPTION =
       "the number of days to keep hourly, daily, weekly and monthly snapshots, such as 2,14,60,400";
 
   /** Adds a problem if {@code RETENTION_DAYS} is unset. */
-  public static void require(Environment environment) {
-    environment.required(VARIABLE, EXPECTED);
+  public static void reportIfUnset(Environment environment) {
+    environment.textOrReportMissing(VARIABLE, VALUE_DESCRIPTION);
   }
 
   static Optional<RetentionDays> read(Environment environment) {
     Optional<String> text = environment.text(VARIABLE);
     Optional<RetentionDays> days = text.flatMap(RetentionDays::parse);
     if (text.isPresent() && days.isEmpty()) {
-      environment.reportInvalid(VARIABLE, ". Set it to " + EXPECTED);
+      environment.reportInvalid(VARIABLE, ". Set it to " + VALUE_DESCRIPTION);
     }
     return days;
   }
@@ -72,11 +72,11 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
   }
 
   /** Returns whether each period is at least as long as in {@code other}. */
-  public boolean covers(RetentionDays other) {
+  public boolean isAtLeast(RetentionDays other) {
     return maxPerTier(other).equals(this);
   }
 
-  public int longest() {
+  public int longestDays() {
     return IntStream.of(hourly, daily, weekly, monthly).max().orElseThrow();
   }
 

@@ -7,7 +7,7 @@ package vaultsnapshot.core.config;
 public final class SamLocal {
   private SamLocal() {}
 
-  public static boolean isUsed(Environment environment) {
+  public static boolean isLocalRun(Environment environment) {
     return environment.text("AWS_SAM_LOCAL").isPresent();
   }
 
@@ -15,8 +15,8 @@ public final class SamLocal {
    * Adds a hint about env.json if a local run has invalid settings. Call this after reading all
    * settings.
    */
-  public static void addEnvFileHint(Environment environment) {
-    if (isUsed(environment) && !environment.problems().all().isEmpty()) {
+  public static void addEnvFileHintIfInvalid(Environment environment) {
+    if (isLocalRun(environment) && !environment.problems().messages().isEmpty()) {
       environment
           .problems()
           .add(

@@ -15,7 +15,7 @@ public final class SecretLookalikes {
    * Matches signs of a secret that has no fixed form: several lines, PEM, JSON, a URL's password or
    * query, or a UUID such as an AppRole secret ID.
    */
-  private static final Pattern CONTENT =
+  private static final Pattern FREE_FORM_SECRET =
       Pattern.compile("\\R|-----|\\{\\s*\"|:[^/]*@|\\?.*=|^\\p{XDigit}{8}-[\\p{XDigit}-]{27}$");
 
   private static final Pattern TOKEN =
@@ -50,7 +50,7 @@ public final class SecretLookalikes {
    */
   private static final int MAX_IRREGULARITIES = 4;
 
-  private static final int KEY_LENGTH = 43;
+  private static final int BASE64_KEY_LENGTH = 43;
 
   private SecretLookalikes() {}
 
@@ -60,7 +60,7 @@ public final class SecretLookalikes {
   }
 
   public static boolean mayBeSecret(String value) {
-    return CONTENT.matcher(value).find() || !findIn(value).isEmpty();
+    return FREE_FORM_SECRET.matcher(value).find() || !findTokensAndKeys(value).isEmpty();
   }
 
   /** Returns whether a text that could also be a host name is a Vault token. */
@@ -69,12 +69,14 @@ public final class SecretLookalikes {
   }
 
   /** Returns the parts of a text that look like a Vault token or a key. */
-  public static List<String> findIn(String value) {
-    Stream<String> base64 =
-        find(BASE64_KEY, value)
+  public static List<String> findTokensAndKeys(String value) {
+    Stream<String> base64Keys =
+        findMatches(BASE64_KEY, value)
             .filter(text -> text.chars().filter(Character::isUpperCase).count() >= MIN_CAPITALS)
             .filter(text -> !isPath(text));
-    return Stream.concat(Stream.concat(find(TOKEN, value), find(HEX_KEY, value)), base64).toList();
+    return Stream.concat(
+            Stream.concat(findMatches(TOKEN, value), findMatches(HEX_KEY, value)), base64Keys)
+        .toList();
   }
 
   /**
@@ -84,17 +86,17 @@ public final class SecretLookalikes {
   private static boolean isPath(String text) {
     return text.contains("/")
         && text.matches("[^+=]*")
-        && IntStream.rangeClosed(0, text.length() - KEY_LENGTH)
-            .mapToObj(start -> text.substring(start, start + KEY_LENGTH))
+        && IntStream.rangeClosed(0, text.length() - BASE64_KEY_LENGTH)
+            .mapToObj(start -> text.substring(start, start + BASE64_KEY_LENGTH))
             .allMatch(SecretLookalikes::readsAsWords);
   }
 
   private static boolean readsAsWords(String text) {
     long slashes = text.chars().filter(character -> character == '/').count();
-    return find(IRREGULARITY, text).count() <= MAX_IRREGULARITIES + slashes;
+    return findMatches(IRREGULARITY, text).count() <= MAX_IRREGULARITIES + slashes;
   }
 
-  private static Stream<String> find(Pattern secret, String value) {
-    return secret.matcher(value).results().map(MatchResult::group);
+  private static Stream<String> findMatches(Pattern pattern, String value) {
+    return pattern.matcher(value).results().map(MatchResult::group);
   }
 }

@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * The backup function's settings from its environment variables.
  *
- * @param samLocal whether the function runs under {@code sam local invoke}. Such a run doesn't tag
- *     any snapshot as expired
+ * @param isSamLocal whether the function runs under {@code sam local invoke}. Such a run doesn't
+ *     tag any snapshot as expired
  * @param logLevel the function's {@code ApplicationLogLevel}, below which Lambda drops log lines
  */
 public record Settings(
@@ -15,7 +15,7 @@ public record Settings(
     ProxySettings proxy,
     StorageSettings storage,
     StagingMode staging,
-    boolean samLocal,
+    boolean isSamLocal,
     String logLevel) {
 
   /** Reads the settings. Use the result only if {@code environment.problems()} is empty. */
@@ -30,17 +30,17 @@ public record Settings(
   }
 
   private static Settings read(Environment environment, List<URI> addresses, ProxySettings proxy) {
-    boolean samLocal = SamLocal.isUsed(environment);
+    boolean isSamLocal = SamLocal.isLocalRun(environment);
     return new Settings(
         addresses,
         proxy,
         // A local run only has the template's default retention. Drop it, so that it isn't recorded
         // in the snapshot's metadata, where later backups would take it for the stack's retention.
-        samLocal
+        isSamLocal
             ? StorageSettings.read(environment).withoutRetentionDays()
             : StorageSettings.read(environment),
         StagingMode.read(environment),
-        samLocal,
+        isSamLocal,
         environment.text("AWS_LAMBDA_LOG_LEVEL").orElse("INFO"));
   }
 }

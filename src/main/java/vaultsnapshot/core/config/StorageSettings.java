@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  *     bucket
  * @param parentPrefix the S3 prefix that precedes the cluster's prefix, with a trailing slash. Only
  *     snapshots from stacks of an early version have such a prefix
- * @param pathStyle whether S3 URLs contain the bucket in their path. Local S3 servers need this
+ * @param usesPathStyle whether S3 URLs contain the bucket in their path. Local S3 servers need this
  * @param kmsKeyArn the KMS key that should encrypt the snapshots, from the stack parameter
  *     EncryptionKey
  * @param onlyAdministratorsDelete whether the bucket policy is expected to let only administrators
@@ -22,27 +22,35 @@ public record StorageSettings(
     String bucket,
     String cluster,
     Optional<String> parentPrefix,
-    boolean pathStyle,
+    boolean usesPathStyle,
     Optional<String> kmsKeyArn,
     boolean onlyAdministratorsDelete,
     Optional<RetentionDays> retentionDays) {
-  public static final String KEY_VARIABLE = "ENCRYPTION_KEY";
+  public static final String KMS_KEY_VARIABLE = "ENCRYPTION_KEY";
 
-  private static final Pattern CLUSTER_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}");
+  private static final Pattern CLUSTER_NAME_PATTERN =
+      Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}");
 
-  private static final String BUCKET = "SNAPSHOT_BUCKET";
-  private static final String CLUSTER = "CLUSTER_NAME";
+  private static final String BUCKET_VARIABLE = "SNAPSHOT_BUCKET";
+  private static final String CLUSTER_VARIABLE = "CLUSTER_NAME";
 
   /**
    * Creates settings for the CLI, which doesn't know the stack's KMS key, administrators or
    * retention.
    */
-  public StorageSettings(String bucket, String cluster, boolean pathStyle) {
-    this(bucket, cluster, Optional.empty(), pathStyle, Optional.empty(), false, Optional.empty());
+  public StorageSettings(String bucket, String cluster, boolean usesPathStyle) {
+    this(
+        bucket,
+        cluster,
+        Optional.empty(),
+        usesPathStyle,
+        Optional.empty(),
+        false,
+        Optional.empty());
   }
 
   public static boolean isValidClusterName(String name) {
-    return CLUSTER_NAME.matcher(name).matches();
+    return CLUSTER_NAME_PATTERN.matcher(name).matches();
   }
 
   /** Returns whether {@code text} is a valid label for a manual snapshot. */
@@ -53,24 +61,24 @@ public record StorageSettings(
   /** Reads the settings. Use the result only if {@code environment.problems()} is empty. */
   public static StorageSettings read(Environment environment) {
     StorageSettings settings = readWithOptionalCluster(environment);
-    environment.required(CLUSTER, "the cluster's prefix in the bucket");
+    environment.textOrReportMissing(CLUSTER_VARIABLE, "the cluster's prefix in the bucket");
     return settings;
   }
 
   /**
-   * Reads the settings as {@link #read} does, but doesn't require {@code CLUSTER_NAME}. This is for
-   * commands that write nothing to the bucket.
+   * Reads the settings as {@link #read} does, but doesn't require {@code CLUSTER_NAME_PATTERN}.
+   * This is for commands that write nothing to the bucket.
    */
   public static StorageSettings readWithOptionalCluster(Environment environment) {
-    String bucket = environment.required(BUCKET, "the name of the S3 bucket");
+    String bucket = environment.textOrReportMissing(BUCKET_VARIABLE, "the name of the S3 bucket");
     if (!bucket.isEmpty() && !bucket.matches("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]")) {
       environment.reportInvalid(
-          BUCKET, ", which isn't a bucket name. Use a name such as vault-snapshots");
+          BUCKET_VARIABLE, ", which isn't a bucket name. Use a name such as vault-snapshots");
     }
-    String cluster = environment.text(CLUSTER).orElse("");
+    String cluster = environment.text(CLUSTER_VARIABLE).orElse("");
     if (!cluster.isEmpty() && !isValidClusterName(cluster)) {
       environment.reportInvalid(
-          CLUSTER,
+          CLUSTER_VARIABLE,
           ". Use up to 63 letters, digits, dots, dashes and underscores, and begin with a letter or digit");
     }
     return new StorageSettings(
@@ -78,7 +86,7 @@ public record StorageSettings(
         cluster,
         environment.text("SNAPSHOT_PREFIX").map(prefix -> prefix.replaceFirst("/?$", "/")),
         environment.text("S3_PATH_STYLE").filter("true"::equalsIgnoreCase).isPresent(),
-        environment.text(KEY_VARIABLE).filter(key -> key.startsWith("arn:")),
+        environment.text(KMS_KEY_VARIABLE).filter(key -> key.startsWith("arn:")),
         environment.text("ONLY_ADMINISTRATORS_DELETE").equals(Optional.of("true")),
         RetentionDays.read(environment));
   }
@@ -88,7 +96,7 @@ public record StorageSettings(
         bucket,
         cluster,
         parentPrefix,
-        pathStyle,
+        usesPathStyle,
         kmsKeyArn,
         onlyAdministratorsDelete,
         Optional.empty());
@@ -103,7 +111,7 @@ public record StorageSettings(
   }
 
   /** Returns the {@code s3://} address of an object. */
-  public String location(String key) {
+  public String s3Url(String key) {
     return "s3://" + bucket + "/" + fullKey(key);
   }
 

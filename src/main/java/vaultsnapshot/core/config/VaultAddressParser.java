@@ -36,19 +36,19 @@ public final class VaultAddressParser {
    * Matches a valid path in an address, with the same characters that template.yaml allows. The
    * segments "." and ".." don't match, because a server would resolve them to another path.
    */
-  private static final Pattern PATH = Pattern.compile("(?:/(?!\\.\\.?(?:/|$))[\\w.~-]++)*+");
+  private static final Pattern VALID_PATH = Pattern.compile("(?:/(?!\\.\\.?(?:/|$))[\\w.~-]++)*+");
 
   /**
    * Matches Vault's own UI and API paths, which are rejected in an address. Users copy them by
    * mistake from a browser or a curl command.
    */
-  private static final Pattern PATH_OF_VAULT = Pattern.compile("/v1|/(ui|v1/sys)(/.*)?");
+  private static final Pattern VAULT_UI_OR_API_PATH = Pattern.compile("/v1|/(ui|v1/sys)(/.*)?");
 
   private VaultAddressParser() {}
 
   /** Reads the addresses in {@code VAULT_ADDR}, which are separated by commas. */
   public static List<URI> read(Environment environment) {
-    String value = environment.required(VARIABLE, EXAMPLE);
+    String value = environment.textOrReportMissing(VARIABLE, EXAMPLE);
     // Test the whole value, because the parts of a split secret can look harmless.
     boolean isQuotable = !value.contains("@") && !SecretLookalikes.mayBeSecret(value);
     return Stream.of(value.split("[,\\s]+"))
@@ -62,9 +62,10 @@ public final class VaultAddressParser {
     try {
       return Optional.of(parse(text));
     } catch (UnusableAddressException unusable) {
-      String shown = isQuotable ? "'" + text + "'" : "an address";
+      String shownAddress = isQuotable ? "'" + text + "'" : "an address";
       problems.add(
-          VARIABLE, "is %s, which %s. Use %s".formatted(shown, unusable.getMessage(), EXAMPLE));
+          VARIABLE,
+          "is %s, which %s. Use %s".formatted(shownAddress, unusable.getMessage(), EXAMPLE));
       return Optional.empty();
     }
   }
@@ -78,22 +79,22 @@ public final class VaultAddressParser {
   public static URI parse(String text) throws UnusableAddressException {
     rejectIf(text.contains("@"), "contains a user name or password");
     rejectIf(!text.contains("://"), "doesn't start with https://");
-    URI uri = uri(text);
+    URI uri = parseUri(text);
     rejectIf(uri.getRawQuery() != null || uri.getRawFragment() != null, "has a query or fragment");
     Matcher authority =
         HOST_AND_PORT.matcher(Optional.ofNullable(uri.getRawAuthority()).orElse(""));
     rejectIf(!authority.matches(), "has no valid host and port");
     String path = uri.getRawPath().replaceFirst("/+$", "");
     rejectIf(
-        !PATH.matcher(path).matches(),
+        !VALID_PATH.matcher(path).matches(),
         "has an invalid path. Path segments may contain only letters, digits and . _ ~ -");
-    rejectIf(PATH_OF_VAULT.matcher(path).matches(), "ends with a Vault UI or API path");
+    rejectIf(VAULT_UI_OR_API_PATH.matcher(path).matches(), "ends with a Vault UI or API path");
     String scheme = uri.getScheme().toLowerCase(Locale.ROOT);
-    boolean http = scheme.equals("http");
-    rejectIf(!http && !scheme.equals("https"), "is not https");
-    rejectIf(http && !isLoopback(uri), "uses http (unencrypted)");
-    String digits = Optional.ofNullable(authority.group(2)).orElse("");
-    int port = digits.isEmpty() ? http ? 80 : 443 : Integer.parseInt(digits);
+    boolean isHttp = scheme.equals("http");
+    rejectIf(!isHttp && !scheme.equals("https"), "is not https");
+    rejectIf(isHttp && !isLoopback(uri), "uses http (unencrypted)");
+    String portDigits = Optional.ofNullable(authority.group(2)).orElse("");
+    int port = portDigits.isEmpty() ? isHttp ? 80 : 443 : Integer.parseInt(portDigits);
     rejectIf(port == 0 || port > 65_535, "has a port out of range");
     return URI.create(
         scheme + "://" + authority.group(1).toLowerCase(Locale.ROOT) + ":" + port + path);
@@ -109,7 +110,7 @@ public final class VaultAddressParser {
     return LOOPBACK.matcher(host(address).toLowerCase(Locale.ROOT)).matches();
   }
 
-  private static URI uri(String text) throws UnusableAddressException {
+  private static URI parseUri(String text) throws UnusableAddressException {
     try {
       return new URI(text);
     } catch (URISyntaxException unreadable) {

@@ -10,42 +10,43 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
  * for each part that the response lacks.
  */
 public record AwsErrorResponse(AwsServiceException error) {
-  private static final String REQUEST_ID = "request id ";
+  private static final String REQUEST_ID_PREFIX = "request id ";
 
   /**
    * A regular expression for the request ID in the text from {@link #describe}. Callers use it to
    * remove the ID, which differs for every request.
    */
-  public static final String REQUEST_ID_PATTERN = REQUEST_ID + "[^);, ]*";
+  public static final String REQUEST_ID_PATTERN = REQUEST_ID_PREFIX + "[^);, ]*";
 
   /**
    * Returns AWS's error code. If the response has no code, as is always the case for a HEAD
    * request, returns the status instead, such as {@code HTTP 403}.
    */
-  public String code() {
-    return sentCode().orElse("HTTP " + error.statusCode());
+  public String codeOrStatus() {
+    return errorCode().orElse("HTTP " + error.statusCode());
   }
 
-  public Optional<String> sentCode() {
-    return part(AwsErrorDetails::errorCode).filter(code -> !code.isBlank());
+  public Optional<String> errorCode() {
+    return detail(AwsErrorDetails::errorCode).filter(code -> !code.isBlank());
   }
 
   public String message() {
-    return part(AwsErrorDetails::errorMessage).orElse("");
+    return detail(AwsErrorDetails::errorMessage).orElse("");
   }
 
   public Optional<String> header(String name) {
-    return part(AwsErrorDetails::sdkHttpResponse).flatMap(all -> all.firstMatchingHeader(name));
+    return detail(AwsErrorDetails::sdkHttpResponse)
+        .flatMap(response -> response.firstMatchingHeader(name));
   }
 
-  private <T> Optional<T> part(Function<AwsErrorDetails, T> part) {
-    return Optional.ofNullable(error.awsErrorDetails()).map(part);
+  private <T> Optional<T> detail(Function<AwsErrorDetails, T> getter) {
+    return Optional.ofNullable(error.awsErrorDetails()).map(getter);
   }
 
   public String describe() {
     String message = message().isBlank() ? "" : " '" + message() + "'";
-    String status = sentCode().isEmpty() ? "" : "HTTP " + error.statusCode() + ", ";
+    String status = errorCode().isEmpty() ? "" : "HTTP " + error.statusCode() + ", ";
     String requestId = Optional.ofNullable(error.requestId()).orElse("none");
-    return code() + message + " (" + status + REQUEST_ID + requestId + ")";
+    return codeOrStatus() + message + " (" + status + REQUEST_ID_PREFIX + requestId + ")";
   }
 }

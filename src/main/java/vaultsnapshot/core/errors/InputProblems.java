@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 public final class InputProblems {
   private static final int MAX_SHOWN = 10;
 
-  private final List<String> all = new ArrayList<>();
-  private final Map<String, String> names;
+  private final List<String> messages = new ArrayList<>();
+  private final Map<String, String> displayNames;
 
   public InputProblems() {
     this(Map.of());
@@ -20,11 +20,11 @@ public final class InputProblems {
   /**
    * Creates an empty list of problems that reports some settings under another name.
    *
-   * @param names a map from a setting's usual name to the name that messages show, such as
+   * @param displayNames a map from a setting's usual name to the name that messages show, such as
    *     VAULT_ADDR to BAO_ADDR if the user set the latter
    */
-  public InputProblems(Map<String, String> names) {
-    this.names = Map.copyOf(names);
+  public InputProblems(Map<String, String> displayNames) {
+    this.displayNames = Map.copyOf(displayNames);
   }
 
   /**
@@ -35,33 +35,33 @@ public final class InputProblems {
    * @param description the rest of the sentence, such as "isn't set. Set it to ..."
    */
   public void add(String subject, String description) {
-    all.add(nameOf(subject) + " " + description);
+    messages.add(displayNameOf(subject) + " " + description);
   }
 
   /** Returns the name under which the user has set a setting. */
-  public String nameOf(String subject) {
-    return names.getOrDefault(subject, subject);
+  public String displayNameOf(String subject) {
+    return displayNames.getOrDefault(subject, subject);
   }
 
   /**
    * Joins the first ten texts, and appends how many were left out, as in "a, b, ... (and 7 more)".
    */
   public static String joinFirstTen(Collection<String> texts, String separator) {
-    String first = texts.stream().limit(MAX_SHOWN).collect(Collectors.joining(separator));
-    int others = texts.size() - MAX_SHOWN;
-    return others <= 0 ? first : "%s (and %d more)".formatted(first, others);
+    String shownTexts = texts.stream().limit(MAX_SHOWN).collect(Collectors.joining(separator));
+    int omittedCount = texts.size() - MAX_SHOWN;
+    return omittedCount <= 0 ? shownTexts : "%s (and %d more)".formatted(shownTexts, omittedCount);
   }
 
   /** Returns a copy, to which you can add more problems. */
   public InputProblems copy() {
-    InputProblems copy = new InputProblems(names);
-    copy.all.addAll(all);
+    InputProblems copy = new InputProblems(displayNames);
+    copy.messages.addAll(messages);
     return copy;
   }
 
   /** Returns all problems in the order in which they were found. */
-  public List<String> all() {
-    return List.copyOf(all);
+  public List<String> messages() {
+    return List.copyOf(messages);
   }
 
   /**
@@ -70,8 +70,8 @@ public final class InputProblems {
    * @param source the name of the input, such as "settings", with which the message begins
    */
   public void throwIfAny(String source) throws InvalidInputException {
-    if (!all.isEmpty()) {
-      throw new InvalidInputException(source, all);
+    if (!messages.isEmpty()) {
+      throw new InvalidInputException(source, messages);
     }
   }
 }

@@ -17,12 +17,12 @@ public final class InvalidInputException extends ExplainedException {
    * @param problems one sentence for each problem, such as "VAULT_ADDR isn't set"
    */
   public InvalidInputException(String source, List<String> problems) {
-    super(source + ": " + InputProblems.joinFirstTen(withoutInnerPeriods(problems), ". "));
+    super(source + ": " + InputProblems.joinFirstTen(stripPeriodsExceptLast(problems), ". "));
     this.problems = List.copyOf(problems);
   }
 
   /** Some sentences bring their own period, which the separator would double. */
-  private static List<String> withoutInnerPeriods(List<String> problems) {
+  private static List<String> stripPeriodsExceptLast(List<String> problems) {
     List<String> sentences = new ArrayList<>(problems);
     for (int i = 0; i < sentences.size() - 1; i++) {
       sentences.set(i, sentences.get(i).replaceFirst("\\.$", ""));

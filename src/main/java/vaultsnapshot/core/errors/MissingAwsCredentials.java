@@ -10,7 +10,7 @@ public final class MissingAwsCredentials {
    * Returns what to do if {@code failure} means that the AWS SDK found no credentials. The SDK has
    * no separate exception for this.
    */
-  public static Optional<String> explainMissing(Exception failure) {
+  public static Optional<String> explainIfMissing(Exception failure) {
     return Optional.ofNullable(failure.getMessage())
         .filter(message -> message.contains("Unable to load credentials"))
         .map(_ ->

@@ -21,7 +21,7 @@ public record BackupRequest(
     Optional<String> label,
     String requestId) {
   /** The label of a manual snapshot, unless the user chooses one. */
-  public static final String MANUAL_LABEL = "by-hand";
+  public static final String DEFAULT_MANUAL_LABEL = "by-hand";
 
   /** The two tasks of the backup function. */
   public enum Action {

@@ -22,13 +22,16 @@ import vaultsnapshot.core.text.Json;
  *     accepted at the top level
  * @param acceptsPipelines whether pipelines may send the event: Step Functions, Terraform, and
  *     custom EventBridge sources
- * @param advice the sentence in error messages that says how to invoke the function with an empty
- *     event
+ * @param emptyEventAdvice the sentence in error messages that says how to invoke the function with
+ *     an empty event
  */
 record EventParser(
-    Set<String> detailKeys, boolean acceptsPipelines, String advice, InputProblems problems) {
+    Set<String> detailKeys,
+    boolean acceptsPipelines,
+    String emptyEventAdvice,
+    InputProblems problems) {
   /** The top-level keys of an EventBridge event. */
-  private static final Set<String> ENVELOPE =
+  private static final Set<String> ENVELOPE_KEYS =
       Set.of(
           "version",
           "id",
@@ -42,7 +45,7 @@ record EventParser(
           "detail");
 
   /** Matches the keys of the Lambda console's default test event, which are ignored. */
-  private static final String TEST_KEY = "key[1-3]";
+  private static final String CONSOLE_TEST_KEY_REGEX = "key[1-3]";
 
   /**
    * The top-level keys that show that a pipeline sent the event. Step Functions' default input has
@@ -50,7 +53,7 @@ record EventParser(
    */
   private static final Set<String> PIPELINE_KEYS = Set.of("Comment", "tf");
 
-  private static final Set<String> SCHEDULES = Set.of("aws.events", "aws.scheduler");
+  private static final Set<String> SCHEDULE_SOURCES = Set.of("aws.events", "aws.scheduler");
 
   /**
    * Matches the event sources of AWS services. Except for schedules, they are rejected: with an S3
@@ -58,25 +61,25 @@ record EventParser(
    */
   private static final Pattern AWS_SOURCE = Pattern.compile("(?is)lambda|aws[.:].*");
 
-  record Parsed(ScheduledEvent event, boolean fromPipeline) {}
+  record ParsedEvent(ScheduledEvent event, boolean isFromPipeline) {}
 
   /** Parses an event. Use the result only if {@code problems} is empty. */
-  Parsed parse(String text) {
-    JsonObject json = object("The event", text);
+  ParsedEvent parse(String text) {
+    JsonObject json = parseObject("The event", text);
     ScheduledEvent event = new ScheduledEvent();
-    event.setDetail(Json.map(detail(json).toString()));
-    boolean fromPipeline = checkSender(json);
-    Optional.ofNullable(json.get("time")).flatMap(this::time).ifPresent(event::setTime);
-    return new Parsed(event, fromPipeline);
+    event.setDetail(Json.parseMap(collectDetail(json).toString()));
+    boolean isFromPipeline = checkAndDetectPipeline(json);
+    Optional.ofNullable(json.get("time")).flatMap(this::parseTime).ifPresent(event::setTime);
+    return new ParsedEvent(event, isFromPipeline);
   }
 
   /**
    * Adds a problem if the event's sender may not trigger the function. Returns whether the sender
    * is a pipeline: Step Functions, Terraform, or a custom EventBridge source.
    */
-  private boolean checkSender(JsonObject event) {
+  private boolean checkAndDetectPipeline(JsonObject event) {
     Optional<String> source = Json.text(event, "source");
-    if (source.filter(SCHEDULES::contains).isPresent()) {
+    if (source.filter(SCHEDULE_SOURCES::contains).isPresent()) {
       return false;
     }
     if (source.isPresent()
@@ -86,15 +89,15 @@ record EventParser(
       problems.add(
           "source",
           "is '%s', which isn't allowed to trigger this function. Remove the trigger that sends this event. %s"
-              .formatted(source.get(), advice));
+              .formatted(source.get(), emptyEventAdvice));
       return false;
     }
     checkKeys(event.keySet());
     return source.isPresent() || PIPELINE_KEYS.stream().anyMatch(event::has);
   }
 
-  private JsonObject detail(JsonObject event) {
-    JsonObject detail = object("detail", String.valueOf(event.get("detail")));
+  private JsonObject collectDetail(JsonObject event) {
+    JsonObject detail = parseObject("detail", String.valueOf(event.get("detail")));
     for (String key : detailKeys) {
       if (event.has(key) && detail.has(key)) {
         problems.add(key, "is set twice in the event. Keep only the value under \"detail\"");
@@ -109,13 +112,13 @@ record EventParser(
    * Parses the event or its {@code detail} as a JSON object, or adds a problem. The object may be
    * encoded as a JSON string, because EventBridge Scheduler sends {@code detail} that way.
    */
-  private JsonObject object(String subject, String text) {
+  private JsonObject parseObject(String subject, String text) {
     if (isEmpty(text)) {
       return new JsonObject();
     }
     return Json.parseHandWritten(text)
         .orElseGet(() -> {
-          problems.add(subject, "isn't a JSON object. " + advice);
+          problems.add(subject, "isn't a JSON object. " + emptyEventAdvice);
           return new JsonObject();
         });
   }
@@ -125,21 +128,21 @@ record EventParser(
    * another AWS service sent the event.
    */
   private void checkKeys(Set<String> keys) {
-    List<String> unknown =
+    List<String> unknownKeys =
         keys.stream()
-            .filter(key -> !ENVELOPE.contains(key) && !detailKeys.contains(key))
-            .filter(key -> !key.matches(TEST_KEY))
+            .filter(key -> !ENVELOPE_KEYS.contains(key) && !detailKeys.contains(key))
+            .filter(key -> !key.matches(CONSOLE_TEST_KEY_REGEX))
             .filter(key -> !(acceptsPipelines && PIPELINE_KEYS.contains(key)))
             .toList();
-    if (!unknown.isEmpty()) {
+    if (!unknownKeys.isEmpty()) {
       problems.add(
           "The event",
           "has unknown keys: %s. %s. If another AWS service sends this event, remove its trigger"
-              .formatted(InputProblems.joinFirstTen(unknown, ", "), advice));
+              .formatted(InputProblems.joinFirstTen(unknownKeys, ", "), emptyEventAdvice));
     }
   }
 
-  private Optional<DateTime> time(JsonElement time) {
+  private Optional<DateTime> parseTime(JsonElement time) {
     String text = time.isJsonPrimitive() ? time.getAsString() : time.toString();
     if (isEmpty(text)) {
       return Optional.empty();

@@ -20,8 +20,8 @@ import vaultsnapshot.core.event.BackupRequest.Action;
  * send its credentials to their own host.
  */
 public final class EventReader {
-  private static final String LABEL = "label";
-  private static final String ACTION = "action";
+  private static final String LABEL_KEY = "label";
+  private static final String ACTION_KEY = "action";
 
   /**
    * An obsolete key of the event's detail object, which is accepted and ignored. An early version
@@ -43,14 +43,14 @@ public final class EventReader {
   public static final Duration MAX_EVENT_AGE = Duration.ofDays(1);
 
   private final ScheduledEvent event;
-  private final boolean fromPipeline;
+  private final boolean isFromPipeline;
   private final Map<String, Object> detail;
   private final InputProblems problems;
 
   private EventReader(String event, EventParser parser) {
-    EventParser.Parsed parsed = parser.parse(event);
-    this.event = parsed.event();
-    this.fromPipeline = parsed.fromPipeline();
+    EventParser.ParsedEvent parsedEvent = parser.parse(event);
+    this.event = parsedEvent.event();
+    this.isFromPipeline = parsedEvent.isFromPipeline();
     this.detail = this.event.getDetail();
     this.problems = parser.problems();
     checkKeys(new TreeSet<>(parser.detailKeys()));
@@ -69,69 +69,72 @@ public final class EventReader {
       String event, String requestId, Instant now, InputProblems problems) {
     EventParser parser =
         new EventParser(
-            Set.of(LABEL, ACTION),
+            Set.of(LABEL_KEY, ACTION_KEY),
             /* acceptsPipelines= */ true,
             "To back up now, send {}",
             problems);
-    return new EventReader(event, parser).backupRequest(requestId, now);
+    return new EventReader(event, parser).toBackupRequest(requestId, now);
   }
 
   /** Reads an event of the audit function. */
   public static AuditAction readAuditAction(String event, InputProblems problems) {
     EventParser parser =
         new EventParser(
-            Set.of(ACTION), /* acceptsPipelines= */ false, "To audit now, send {}", problems);
+            Set.of(ACTION_KEY), /* acceptsPipelines= */ false, "To audit now, send {}", problems);
     EventReader reader = new EventReader(event, parser);
-    return reader.action("audit", "age").equals("age") ? AuditAction.AGE : AuditAction.AUDIT;
+    return reader.parseAction("audit", "age").equals("age") ? AuditAction.AGE : AuditAction.AUDIT;
   }
 
-  private BackupRequest backupRequest(String requestId, Instant now) {
-    Action action = action("backup", "check").equals("check") ? Action.CHECK : Action.BACKUP;
+  private BackupRequest toBackupRequest(String requestId, Instant now) {
+    Action action = parseAction("backup", "check").equals("check") ? Action.CHECK : Action.BACKUP;
     if (action == Action.CHECK && detail.size() > 1) {
       problems.add(
           "detail.action",
           "is \"check\", so the event's \"detail\" object can't have other fields. Remove the other fields");
     }
-    Optional<Instant> time = time(now);
-    Optional<String> label = label();
-    boolean needsLabel =
-        action == Action.BACKUP && (time.isEmpty() || fromPipeline) && label.isEmpty();
-    Optional<Instant> oldTime = time.filter(given -> given.isBefore(now.minus(MAX_EVENT_AGE)));
+    Optional<Instant> time = parseTime(now);
+    Optional<String> label = parseLabel();
+    boolean needsDefaultLabel =
+        action == Action.BACKUP && (time.isEmpty() || isFromPipeline) && label.isEmpty();
+    Optional<Instant> oldTime =
+        time.filter(givenValue -> givenValue.isBefore(now.minus(MAX_EVENT_AGE)));
     return new BackupRequest(
         action,
         (oldTime.isPresent() ? now : time.orElse(now)).truncatedTo(ChronoUnit.SECONDS),
         oldTime,
-        needsLabel ? Optional.of(BackupRequest.MANUAL_LABEL) : label,
+        needsDefaultLabel ? Optional.of(BackupRequest.DEFAULT_MANUAL_LABEL) : label,
         requestId);
   }
 
-  private void checkKeys(Set<String> known) {
-    Set<String> unknown = new TreeSet<>(detail.keySet());
-    unknown.removeAll(known);
-    unknown.remove(OBSOLETE_KEY);
-    if (!unknown.isEmpty()) {
+  private void checkKeys(Set<String> knownKeys) {
+    Set<String> unknownKeys = new TreeSet<>(detail.keySet());
+    unknownKeys.removeAll(knownKeys);
+    unknownKeys.remove(OBSOLETE_KEY);
+    if (!unknownKeys.isEmpty()) {
       problems.add(
           "detail",
           "has unknown keys: %s. The event's \"detail\" object accepts only: %s"
-              .formatted(InputProblems.joinFirstTen(unknown, ", "), String.join(", ", known)));
+              .formatted(
+                  InputProblems.joinFirstTen(unknownKeys, ", "), String.join(", ", knownKeys)));
     }
   }
 
-  private Optional<Instant> time(Instant now) {
+  private Optional<Instant> parseTime(Instant now) {
     Optional<Instant> time =
-        Optional.ofNullable(event.getTime()).map(given -> Instant.ofEpochMilli(given.getMillis()));
-    time.filter(given -> given.isAfter(now.plus(FUTURE_TOLERANCE)))
-        .ifPresent(given ->
+        Optional.ofNullable(event.getTime())
+            .map(givenValue -> Instant.ofEpochMilli(givenValue.getMillis()));
+    time.filter(givenValue -> givenValue.isAfter(now.plus(FUTURE_TOLERANCE)))
+        .ifPresent(givenValue ->
             problems.add(
                 "time",
                 "is "
-                    + given
+                    + givenValue
                     + ", which is in the future. Remove 'time' from the event to take a backup now"));
     return time;
   }
 
-  private String action(String defaultAction, String otherAction) {
-    Object action = value(ACTION).orElse(defaultAction);
+  private String parseAction(String defaultAction, String otherAction) {
+    Object action = detailValue(ACTION_KEY).orElse(defaultAction);
     if (!action.equals(defaultAction) && !action.equals(otherAction)) {
       boolean isForAudit = action.equals("audit") || action.equals("age");
       problems.add(
@@ -148,19 +151,23 @@ public final class EventReader {
     return action.toString();
   }
 
-  private Optional<String> label() {
-    Optional<Object> given = value(LABEL);
+  private Optional<String> parseLabel() {
+    Optional<Object> givenValue = detailValue(LABEL_KEY);
     Optional<String> label =
-        given.filter(String.class::isInstance).map(Object::toString).flatMap(Labels::normalise);
-    if (given.isPresent() && label.isEmpty()) {
+        givenValue
+            .filter(String.class::isInstance)
+            .map(Object::toString)
+            .flatMap(Labels::normalize);
+    if (givenValue.isPresent() && label.isEmpty()) {
       problems.add(
           "detail.label",
-          "is '%s'. %s. The label must be a JSON string".formatted(given.get(), Labels.ADVICE));
+          "is '%s'. %s. The label must be a JSON string"
+              .formatted(givenValue.get(), Labels.FORMAT_ADVICE));
     }
     return label;
   }
 
-  private Optional<Object> value(String key) {
+  private Optional<Object> detailValue(String key) {
     return Optional.ofNullable(detail.get(key))
         .map(value -> value instanceof String text ? text.strip() : value)
         .filter(value -> !value.equals(""));

@@ -10,10 +10,10 @@ import vaultsnapshot.core.config.StorageSettings;
  * S3 key.
  */
 public final class Labels {
-  public static final String ADVICE =
+  public static final String FORMAT_ADVICE =
       "Use 1 to 63 letters, digits, dots, dashes and underscores, starting with a letter or digit. Labels that resemble a Vault token (hvs.XXXX) are rejected, to avoid exposing a secret";
 
-  private static final Pattern TOKEN = Pattern.compile("\\b(hv)?[sbr]\\.[\\w-]{24}");
+  private static final Pattern VAULT_TOKEN_PATTERN = Pattern.compile("\\b(hv)?[sbr]\\.[\\w-]{24}");
 
   private Labels() {}
 
@@ -21,8 +21,9 @@ public final class Labels {
    * Returns the label in lower case, with dashes in place of dots and underscores. Returns empty if
    * the label is invalid or resembles a Vault token.
    */
-  public static Optional<String> normalise(String given) {
-    return Optional.of(given.toLowerCase(Locale.ROOT).replaceAll("[._]", "-"))
-        .filter(label -> StorageSettings.isValidLabel(label) && !TOKEN.matcher(given).find());
+  public static Optional<String> normalize(String rawLabel) {
+    return Optional.of(rawLabel.toLowerCase(Locale.ROOT).replaceAll("[._]", "-"))
+        .filter(label ->
+            StorageSettings.isValidLabel(label) && !VAULT_TOKEN_PATTERN.matcher(rawLabel).find());
   }
 }

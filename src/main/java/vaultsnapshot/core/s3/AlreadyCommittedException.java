@@ -13,7 +13,7 @@ public final class AlreadyCommittedException extends BucketException {
     super(
         "%s: this upload was discarded, because run '%s' has already stored the snapshot (%s bytes). This is expected when a backup is retried or triggered twice"
             .formatted(
-                settings.location(existing.key()),
+                settings.s3Url(existing.key()),
                 existing.runId().orElse("unknown"),
                 existing.sizeBytes()),
         false,

@@ -25,7 +25,7 @@ public record BucketConfiguration(Bucket bucket) {
         GetBucketVersioningRequest.builder().bucket(bucket.settings().bucket()).build();
     return bucket
         .sendIgnoringMissing(request, bucket.s3()::getBucketVersioning)
-        .filter(found -> found.status() == BucketVersioningStatus.ENABLED)
+        .filter(response -> response.status() == BucketVersioningStatus.ENABLED)
         .isPresent();
   }
 
@@ -36,11 +36,11 @@ public record BucketConfiguration(Bucket bucket) {
     return bucket
         .sendIgnoringMissing(request, bucket.s3()::getPublicAccessBlock)
         .map(GetPublicAccessBlockResponse::publicAccessBlockConfiguration)
-        .filter(BucketConfiguration::blocksAll)
+        .filter(BucketConfiguration::blocksAllPublicAccess)
         .isPresent();
   }
 
-  private static boolean blocksAll(PublicAccessBlockConfiguration block) {
+  private static boolean blocksAllPublicAccess(PublicAccessBlockConfiguration block) {
     return Stream.of(
             block.blockPublicAcls(),
             block.blockPublicPolicy(),
@@ -50,13 +50,13 @@ public record BucketConfiguration(Bucket bucket) {
   }
 
   /** Returns all lifecycle rules, including disabled ones. */
-  public List<LifecycleRule> readLifecycle() throws BucketException, InterruptedException {
+  public List<LifecycleRule> readLifecycleRules() throws BucketException, InterruptedException {
     GetBucketLifecycleConfigurationRequest request =
         GetBucketLifecycleConfigurationRequest.builder().bucket(bucket.settings().bucket()).build();
     return bucket
         .sendIgnoringMissing(request, bucket.s3()::getBucketLifecycleConfiguration)
         .stream()
-        .flatMap(found -> found.rules().stream())
+        .flatMap(response -> response.rules().stream())
         .map(LifecycleRule::of)
         .toList();
   }
@@ -75,7 +75,7 @@ public record BucketConfiguration(Bucket bucket) {
    * configured, and otherwise the bucket's default encryption. Returns empty if the default can't
    * be read.
    */
-  Optional<ServerSideEncryptionByDefault> encryption() throws InterruptedException {
+  Optional<ServerSideEncryptionByDefault> resolveEncryption() throws InterruptedException {
     if (bucket.settings().kmsKeyArn().isPresent()) {
       return Optional.of(
           ServerSideEncryptionByDefault.builder()
@@ -87,7 +87,7 @@ public record BucketConfiguration(Bucket bucket) {
         GetBucketEncryptionRequest.builder().bucket(bucket.settings().bucket()).build();
     try {
       return bucket.sendIgnoringMissing(request, bucket.s3()::getBucketEncryption).stream()
-          .flatMap(found -> found.serverSideEncryptionConfiguration().rules().stream())
+          .flatMap(response -> response.serverSideEncryptionConfiguration().rules().stream())
           .flatMap(rule -> Stream.ofNullable(rule.applyServerSideEncryptionByDefault()))
           .findFirst();
     } catch (BucketException unreadable) {

@@ -38,7 +38,7 @@ public class BucketException extends ExplainedException {
   public boolean hasUnusableKmsKey() {
     return getCause() instanceof AwsServiceException error
         && new AwsErrorResponse(error)
-            .code()
+            .codeOrStatus()
             .matches("KMS\\.(Disabled|(KMS)?InvalidState|NotFound|AccessDenied)Exception");
   }
 
@@ -55,7 +55,7 @@ public class BucketException extends ExplainedException {
 
   /** Returns the HTTP status of S3's response, or 0 if there was none. */
   public int status() {
-    return getCause() instanceof AwsServiceException answer ? answer.statusCode() : 0;
+    return getCause() instanceof AwsServiceException error ? error.statusCode() : 0;
   }
 
   /**

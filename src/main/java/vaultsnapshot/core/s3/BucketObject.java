@@ -45,19 +45,19 @@ public record BucketObject(
   private static final String INTELLIGENT_TIERING = "INTELLIGENT_TIERING";
 
   /** The default storage class, which S3 leaves out of its responses. */
-  public static final String STANDARD = "STANDARD";
+  public static final String STANDARD_STORAGE_CLASS = "STANDARD";
 
   /**
    * The metadata key for the ID of the backup run that stored the snapshot. In Lambda, that is the
    * request ID.
    */
-  public static final String RUN_ID = "run-id";
+  public static final String RUN_ID_KEY = "run-id";
 
   /**
    * The metadata key for the Vault {@code cluster_id} of the cluster that the snapshot was taken
    * from.
    */
-  public static final String CLUSTER_ID = "cluster-id";
+  public static final String CLUSTER_ID_KEY = "cluster-id";
 
   /**
    * Whether an object can be read now, or must first be retrieved from an archive storage class. S3
@@ -74,13 +74,14 @@ public record BucketObject(
     if (head.contentLength() == null) {
       throw new BucketException(
           "%s: HeadObject returned no Content-Length. Check proxies and gateways between this program and S3"
-              .formatted(settings.location(key)));
+              .formatted(settings.s3Url(key)));
     }
-    String storageClass = Objects.requireNonNullElse(head.storageClassAsString(), STANDARD);
+    String storageClass =
+        Objects.requireNonNullElse(head.storageClassAsString(), STANDARD_STORAGE_CLASS);
     return new BucketObject(
         settings.bucket(),
         key,
-        Bucket.versionId(head.versionId()),
+        Bucket.parseVersionId(head.versionId()),
         head.eTag(),
         head.contentLength(),
         // After another tool's multipart upload, S3 may have only a checksum of the parts'
@@ -96,12 +97,12 @@ public record BucketObject(
 
   private static Availability availability(HeadObjectResponse head, String storageClass) {
     if (head.restore() != null) {
-      boolean ongoing = head.restore().contains("ongoing-request=\"true\"");
-      return ongoing ? Availability.RESTORING : Availability.READABLE;
+      boolean isRestoring = head.restore().contains("ongoing-request=\"true\"");
+      return isRestoring ? Availability.RESTORING : Availability.READABLE;
     }
-    boolean archived =
+    boolean isArchived =
         ARCHIVE_STORAGE_CLASSES.contains(storageClass) || head.archiveStatusAsString() != null;
-    return archived ? Availability.ARCHIVED : Availability.READABLE;
+    return isArchived ? Availability.ARCHIVED : Availability.READABLE;
   }
 
   public boolean isReadable() {
@@ -132,11 +133,11 @@ public record BucketObject(
       case ARCHIVED ->
           Optional.of(
               "It is archived in the storage class %s. S3 must restore the object before it can be read, which takes up to 12 hours. To begin, run: %s"
-                  .formatted(storageClass, restoreCommand(settings)));
+                  .formatted(storageClass, restoreObjectCommand(settings)));
     };
   }
 
-  private String restoreCommand(StorageSettings settings) {
+  private String restoreObjectCommand(StorageSettings settings) {
     // Omit Days for Intelligent-Tiering, which rejects it: that class moves the object out of the
     // archive instead of making a temporary copy.
     String request = storageClass.equals(INTELLIGENT_TIERING) ? "'{}'" : "Days=7";
@@ -149,7 +150,7 @@ public record BucketObject(
    * snapshot.
    */
   public Optional<String> runId() {
-    return Optional.ofNullable(metadata.get(RUN_ID));
+    return Optional.ofNullable(metadata.get(RUN_ID_KEY));
   }
 
   /**
@@ -157,6 +158,6 @@ public record BucketObject(
    * snapshot.
    */
   public Optional<String> clusterId() {
-    return Optional.ofNullable(metadata.get(CLUSTER_ID));
+    return Optional.ofNullable(metadata.get(CLUSTER_ID_KEY));
   }
 }

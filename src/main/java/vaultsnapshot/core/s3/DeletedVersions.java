@@ -31,8 +31,8 @@ public record DeletedVersions(Bucket bucket) {
             .bucket(bucket.settings().bucket())
             .prefix(bucket.settings().fullKey(bucket.settings().keyPrefix()));
     Map<String, List<ObjectVersion>> versions = new TreeMap<>();
-    Map<String, List<Instant>> markers = new HashMap<>();
-    PaginationGuard progress = new PaginationGuard(bucket.settings());
+    Map<String, List<Instant>> markerTimes = new HashMap<>();
+    PaginationGuard pagination = new PaginationGuard(bucket.settings());
     ListObjectVersionsResponse page;
     do {
       page = bucket.send(request.build(), bucket.s3()::listObjectVersions);
@@ -40,14 +40,17 @@ public record DeletedVersions(Bucket bucket) {
         versions.computeIfAbsent(version.key(), _ -> new ArrayList<>()).add(version);
       }
       for (DeleteMarkerEntry marker : page.deleteMarkers()) {
-        markers.computeIfAbsent(marker.key(), _ -> new ArrayList<>()).add(latestTime(marker));
+        markerTimes
+            .computeIfAbsent(marker.key(), _ -> new ArrayList<>())
+            .add(latestCreationTime(marker));
       }
       request.keyMarker(page.nextKeyMarker()).versionIdMarker(page.nextVersionIdMarker());
-    } while (progress.hasNextPage(
+    } while (pagination.hasNextPage(
         Boolean.TRUE.equals(page.isTruncated()), page.nextKeyMarker(), page.nextVersionIdMarker()));
     List<DeletedObject> deleted = new ArrayList<>();
-    versions.forEach((key, all) ->
-        findDeletion(all, markers.getOrDefault(key, List.of())).ifPresent(deleted::add));
+    versions.forEach((key, keyVersions) ->
+        findDeletion(keyVersions, markerTimes.getOrDefault(key, List.of()))
+            .ifPresent(deleted::add));
     return deleted;
   }
 
@@ -55,7 +58,7 @@ public record DeletedVersions(Bucket bucket) {
    * Returns the latest time at which a delete marker can have been created. S3 dates a lifecycle
    * rule's marker at midnight UTC of the day on which the rule acts, whatever the hour.
    */
-  private static Instant latestTime(DeleteMarkerEntry marker) {
+  private static Instant latestCreationTime(DeleteMarkerEntry marker) {
     Instant time = marker.lastModified();
     return time.equals(time.truncatedTo(ChronoUnit.DAYS))
         ? time.plus(Duration.ofDays(1)).minusMillis(1)
@@ -68,19 +71,22 @@ public record DeletedVersions(Bucket bucket) {
    * marker does.
    */
   private Optional<DeletedObject> findDeletion(
-      List<ObjectVersion> newestFirst, List<Instant> markers) {
-    ObjectVersion original = newestFirst.getLast();
-    if (Boolean.TRUE.equals(original.isLatest())) {
+      List<ObjectVersion> versionsNewestFirst, List<Instant> markerTimes) {
+    ObjectVersion originalVersion = versionsNewestFirst.getLast();
+    if (Boolean.TRUE.equals(originalVersion.isLatest())) {
       return Optional.empty();
     }
-    Instant storedAt = original.lastModified();
+    Instant storedAt = originalVersion.lastModified();
     return Stream.concat(
-            newestFirst.reversed().stream().skip(1).map(ObjectVersion::lastModified),
-            markers.stream().filter(time -> !time.isBefore(storedAt)))
+            versionsNewestFirst.reversed().stream().skip(1).map(ObjectVersion::lastModified),
+            markerTimes.stream().filter(time -> !time.isBefore(storedAt)))
         .min(Comparator.naturalOrder())
         .map(time ->
             new DeletedObject(
-                bucket.withoutParentPrefix(original.key()), original.versionId(), storedAt, time));
+                bucket.withoutParentPrefix(originalVersion.key()),
+                originalVersion.versionId(),
+                storedAt,
+                time));
   }
 
   /**

@@ -17,12 +17,13 @@ import software.amazon.awssdk.services.s3.model.NoncurrentVersionExpiration;
  * @param prefix the S3 key prefix to which the rule is limited; empty for all keys
  * @param tags the tags that an object must all have for the rule to apply
  * @param expirationDays the age in days at which current versions expire
- * @param expiresCurrent whether the rule expires current versions, after some days or at a date
- * @param removesVersions whether the rule expires any current or noncurrent versions, either after
- *     some days or at a date
- * @param archives whether the rule moves objects to an archive storage class, in which they can't
- *     be read directly
- * @param abortDays the age in days at which incomplete multipart uploads are aborted
+ * @param expiresCurrentVersions whether the rule expires current versions, after some days or at a
+ *     date
+ * @param expiresAnyVersions whether the rule expires any current or noncurrent versions, either
+ *     after some days or at a date
+ * @param archivesObjects whether the rule moves objects to an archive storage class, in which they
+ *     can't be read directly
+ * @param abortUploadDays the age in days at which incomplete multipart uploads are aborted
  * @param noncurrentDays how many days noncurrent versions are kept; empty if the rule doesn't
  *     expire them, or always keeps the newest of them
  * @param filtersBySize whether the rule applies only to objects above or below some size
@@ -33,50 +34,53 @@ public record LifecycleRule(
     String prefix,
     Map<String, String> tags,
     Optional<Integer> expirationDays,
-    boolean expiresCurrent,
-    boolean removesVersions,
-    boolean archives,
-    Optional<Integer> abortDays,
+    boolean expiresCurrentVersions,
+    boolean expiresAnyVersions,
+    boolean archivesObjects,
+    Optional<Integer> abortUploadDays,
     Optional<Integer> noncurrentDays,
     boolean filtersBySize) {
 
   static LifecycleRule of(software.amazon.awssdk.services.s3.model.LifecycleRule rule) {
     Optional<LifecycleRuleFilter> filter = Optional.ofNullable(rule.filter());
-    Optional<LifecycleRuleAndOperator> and = filter.map(LifecycleRuleFilter::and);
+    Optional<LifecycleRuleAndOperator> andOperator = filter.map(LifecycleRuleFilter::and);
     Optional<LifecycleExpiration> expiration = Optional.ofNullable(rule.expiration());
     Optional<Integer> expirationDays = expiration.map(LifecycleExpiration::days);
-    boolean expiresCurrent =
+    boolean expiresCurrentVersions =
         expirationDays.isPresent() || expiration.map(LifecycleExpiration::date).isPresent();
     Map<String, String> tags = new HashMap<>();
     filter.map(LifecycleRuleFilter::tag).ifPresent(tag -> tags.put(tag.key(), tag.value()));
-    and.ifPresent(all -> all.tags().forEach(tag -> tags.put(tag.key(), tag.value())));
+    andOperator.ifPresent(
+        operator -> operator.tags().forEach(tag -> tags.put(tag.key(), tag.value())));
     return new LifecycleRule(
         Optional.ofNullable(rule.id()).orElse(""),
         rule.status() == ExpirationStatus.ENABLED,
-        and.map(LifecycleRuleAndOperator::prefix)
+        andOperator
+            .map(LifecycleRuleAndOperator::prefix)
             .or(() -> filter.map(LifecycleRuleFilter::prefix))
             .or(() -> prefixWithoutFilter(rule))
             .orElse(""),
         tags,
         expirationDays,
-        expiresCurrent,
-        expiresCurrent
+        expiresCurrentVersions,
+        expiresCurrentVersions
             || Optional.ofNullable(rule.noncurrentVersionExpiration())
                 .map(NoncurrentVersionExpiration::noncurrentDays)
                 .isPresent(),
         rule.transitions().stream()
-            .anyMatch(
-                move -> BucketObject.ARCHIVE_STORAGE_CLASSES.contains(move.storageClassAsString())),
+            .anyMatch(transition ->
+                BucketObject.ARCHIVE_STORAGE_CLASSES.contains(transition.storageClassAsString())),
         Optional.ofNullable(rule.abortIncompleteMultipartUpload())
             .map(AbortIncompleteMultipartUpload::daysAfterInitiation),
         Optional.ofNullable(rule.noncurrentVersionExpiration())
-            .filter(older -> Optional.ofNullable(older.newerNoncurrentVersions()).orElse(0) == 0)
+            .filter(noncurrentExpiry ->
+                Optional.ofNullable(noncurrentExpiry.newerNoncurrentVersions()).orElse(0) == 0)
             .map(NoncurrentVersionExpiration::noncurrentDays),
         Stream.of(
                 filter.map(LifecycleRuleFilter::objectSizeGreaterThan),
                 filter.map(LifecycleRuleFilter::objectSizeLessThan),
-                and.map(LifecycleRuleAndOperator::objectSizeGreaterThan),
-                and.map(LifecycleRuleAndOperator::objectSizeLessThan))
+                andOperator.map(LifecycleRuleAndOperator::objectSizeGreaterThan),
+                andOperator.map(LifecycleRuleAndOperator::objectSizeLessThan))
             .anyMatch(bytes -> bytes.orElse(0L) > 1));
   }
 
@@ -88,17 +92,17 @@ public record LifecycleRule(
 
   /**
    * Returns whether the rule's prefix matches at least some of the S3 keys that begin with {@code
-   * directory}.
+   * keyPrefix}.
    */
-  public boolean appliesTo(String directory) {
-    return directory.startsWith(prefix) || prefix.startsWith(directory);
+  public boolean overlapsPrefix(String keyPrefix) {
+    return keyPrefix.startsWith(prefix) || prefix.startsWith(keyPrefix);
   }
 
   /**
-   * Returns whether the rule applies to every object under the S3 prefix {@code directory},
+   * Returns whether the rule applies to every object under the S3 prefix {@code keyPrefix},
    * provided that the object has the rule's tags.
    */
-  public boolean covers(String directory) {
-    return directory.startsWith(prefix) && !filtersBySize;
+  public boolean coversPrefix(String keyPrefix) {
+    return keyPrefix.startsWith(prefix) && !filtersBySize;
   }
 }

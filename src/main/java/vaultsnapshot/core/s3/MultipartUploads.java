@@ -43,7 +43,7 @@ public record MultipartUploads(Bucket bucket) {
             .checksumAlgorithm(ChecksumAlgorithm.CRC32_C)
             .checksumType(ChecksumType.FULL_OBJECT)
             .build();
-    return bucket.create(
+    return bucket.sendCreateRequest(
         request,
         encryption ->
             request.toBuilder()
@@ -57,9 +57,9 @@ public record MultipartUploads(Bucket bucket) {
    * Uploads one part, and checks that S3 computed the same checksum for it. Each attempt has its
    * own timeout, because an upload can hang.
    */
-  CompletedPart sendPart(String key, String uploadId, int number, byte[] buffer, int length)
+  CompletedPart sendPart(String key, String uploadId, int partNumber, byte[] buffer, int length)
       throws BucketException, InterruptedException {
-    String crc32c = Crc32c.of(buffer, length);
+    String crc32c = Crc32c.base64Of(buffer, length);
     // Give the SDK a new stream over the same buffer for each attempt, so that it can retry without
     // copying the part.
     RequestBody part =
@@ -70,24 +70,24 @@ public record MultipartUploads(Bucket bucket) {
             .bucket(bucket.settings().bucket())
             .key(bucket.settings().fullKey(key))
             .uploadId(uploadId)
-            .partNumber(number)
+            .partNumber(partNumber)
             .checksumCRC32C(crc32c)
             .build();
     Duration timeout = MIN_PART_TIMEOUT.plusSeconds(length / MIB);
     UploadPartResponse response =
         bucket.send(
             request,
-            limits -> limits.apiCallAttemptTimeout(timeout),
-            put -> bucket.s3().uploadPart(put, part));
+            overrides -> overrides.apiCallAttemptTimeout(timeout),
+            partRequest -> bucket.s3().uploadPart(partRequest, part));
     // Some S3-compatible stores return no checksum, so a missing checksum counts as a match.
-    String received = Optional.ofNullable(response.checksumCRC32C()).orElse(crc32c);
-    if (!received.equals(crc32c)) {
+    String receivedCrc32c = Optional.ofNullable(response.checksumCRC32C()).orElse(crc32c);
+    if (!receivedCrc32c.equals(crc32c)) {
       throw BucketException.retryable(
           "%s: part %d was corrupted in transit to S3 (CRC32C %s sent, %s received). Check proxies and gateways in between"
-              .formatted(bucket.settings().location(key), number, crc32c, received));
+              .formatted(bucket.settings().s3Url(key), partNumber, crc32c, receivedCrc32c));
     }
     return CompletedPart.builder()
-        .partNumber(number)
+        .partNumber(partNumber)
         .eTag(response.eTag())
         .checksumCRC32C(crc32c)
         .build();
@@ -136,13 +136,13 @@ public record MultipartUploads(Bucket bucket) {
             .bucket(bucket.settings().bucket())
             .prefix(bucket.settings().fullKey(bucket.settings().keyPrefix()));
     List<MultipartUpload> uploads = new ArrayList<>();
-    PaginationGuard progress = new PaginationGuard(bucket.settings());
+    PaginationGuard pagination = new PaginationGuard(bucket.settings());
     ListMultipartUploadsResponse page;
     do {
       page = bucket.send(request.build(), bucket.s3()::listMultipartUploads);
       uploads.addAll(page.uploads());
       request.keyMarker(page.nextKeyMarker()).uploadIdMarker(page.nextUploadIdMarker());
-    } while (progress.hasNextPage(
+    } while (pagination.hasNextPage(
         Boolean.TRUE.equals(page.isTruncated()), page.nextKeyMarker(), page.nextUploadIdMarker()));
     return uploads;
   }

@@ -14,7 +14,7 @@ import vaultsnapshot.core.config.StorageSettings;
  */
 final class PaginationGuard {
   private final StorageSettings settings;
-  private final Set<List<String>> seen = new HashSet<>();
+  private final Set<List<String>> seenTokens = new HashSet<>();
 
   PaginationGuard(StorageSettings settings) {
     this.settings = settings;
@@ -26,11 +26,13 @@ final class PaginationGuard {
    * @param tokens the response's fields that say where the next page starts
    */
   boolean hasNextPage(boolean isTruncated, @Nullable String... tokens) throws BucketException {
-    List<String> next = Arrays.stream(tokens).map(token -> Objects.toString(token, "")).toList();
-    if (isTruncated && (next.stream().allMatch(String::isEmpty) || !seen.add(next))) {
+    List<String> nextTokens =
+        Arrays.stream(tokens).map(token -> Objects.toString(token, "")).toList();
+    if (isTruncated
+        && (nextTokens.stream().allMatch(String::isEmpty) || !seenTokens.add(nextTokens))) {
       throw new BucketException(
           "%s: the listing is incomplete, because the server truncated it without a new token for the next page. Check your S3-compatible store, and any proxy or cache in front of it"
-              .formatted(settings.location(settings.keyPrefix())));
+              .formatted(settings.s3Url(settings.keyPrefix())));
     }
     return isTruncated;
   }

@@ -17,14 +17,14 @@ public final class PartBuffers {
   /**
    * The number of buffers. One buffer is being filled while the others are uploaded in parallel.
    */
-  private static final int COUNT = 4;
+  private static final int BUFFER_COUNT = 4;
 
-  private final int sizeBytes;
-  private final Semaphore available = new Semaphore(COUNT);
-  private final ConcurrentLinkedDeque<byte[]> unused = new ConcurrentLinkedDeque<>();
+  private final int bufferSizeBytes;
+  private final Semaphore permits = new Semaphore(BUFFER_COUNT);
+  private final ConcurrentLinkedDeque<byte[]> freeBuffers = new ConcurrentLinkedDeque<>();
 
-  public PartBuffers(int sizeBytes) {
-    this.sizeBytes = sizeBytes;
+  public PartBuffers(int bufferSizeBytes) {
+    this.bufferSizeBytes = bufferSizeBytes;
   }
 
   /**
@@ -35,22 +35,22 @@ public final class PartBuffers {
    * much as a backup is estimated to transfer in 30 minutes.
    */
   public static PartBuffers forHeap() {
-    return new PartBuffers(sizeMib(Runtime.getRuntime().maxMemory()) * MIB);
+    return new PartBuffers(bufferSizeMib(Runtime.getRuntime().maxMemory()) * MIB);
   }
 
-  static int sizeMib(long heapBytes) {
+  static int bufferSizeMib(long heapBytes) {
     return Math.clamp(heapBytes / MIB / 32, 5, 32);
   }
 
   /** Takes a buffer from the pool, blocking until one is free. */
   byte[] take() throws InterruptedException {
-    available.acquire();
-    byte[] buffer = unused.poll();
-    return buffer == null ? new byte[sizeBytes] : buffer;
+    permits.acquire();
+    byte[] buffer = freeBuffers.poll();
+    return buffer == null ? new byte[bufferSizeBytes] : buffer;
   }
 
   void giveBack(byte[] buffer) {
-    unused.push(buffer);
-    available.release();
+    freeBuffers.push(buffer);
+    permits.release();
   }
 }

@@ -31,37 +31,39 @@ final class RequiredResults implements ExecutionInterceptor {
    * an upload ID.
    */
   static final class MissingResultException extends Exception {
-    MissingResultException(String result) {
-      super("the response had status 200, but no " + result);
+    MissingResultException(String resultName) {
+      super("the response had status 200, but no " + resultName);
     }
   }
 
   @Override
-  public void afterUnmarshalling(Context.AfterUnmarshalling call, ExecutionAttributes attributes) {
-    Optional<String> missing = missingResult(call.response());
-    if (missing.isPresent()) {
-      MissingResultException cause = new MissingResultException(missing.get());
+  public void afterUnmarshalling(
+      Context.AfterUnmarshalling context, ExecutionAttributes attributes) {
+    Optional<String> missingName = missingResultName(context.response());
+    if (missingName.isPresent()) {
+      MissingResultException cause = new MissingResultException(missingName.get());
       throw RetryableException.create(cause.getMessage(), cause);
     }
   }
 
-  private static Optional<String> missingResult(SdkResponse response) {
+  private static Optional<String> missingResultName(SdkResponse response) {
     return switch (response) {
-      case CompleteMultipartUploadResponse commit -> unless(isSet(commit.eTag()), "ETag");
-      case PutObjectResponse put -> unless(isSet(put.eTag()), "ETag");
-      case HeadObjectResponse head -> unless(isSet(head.eTag()), "ETag");
-      case CreateMultipartUploadResponse upload -> unless(isSet(upload.uploadId()), "upload ID");
-      case GetObjectTaggingResponse tags -> unless(tags.hasTagSet(), "TagSet");
+      case CompleteMultipartUploadResponse commit -> nameIfMissing(isSet(commit.eTag()), "ETag");
+      case PutObjectResponse put -> nameIfMissing(isSet(put.eTag()), "ETag");
+      case HeadObjectResponse head -> nameIfMissing(isSet(head.eTag()), "ETag");
+      case CreateMultipartUploadResponse upload ->
+          nameIfMissing(isSet(upload.uploadId()), "upload ID");
+      case GetObjectTaggingResponse tags -> nameIfMissing(tags.hasTagSet(), "TagSet");
       case ListObjectsV2Response page ->
-          unless(isSet(page.name()) || page.hasContents(), "listing");
+          nameIfMissing(isSet(page.name()) || page.hasContents(), "listing");
       case ListObjectVersionsResponse page ->
-          unless(isSet(page.name()) || page.hasVersions(), "listing");
+          nameIfMissing(isSet(page.name()) || page.hasVersions(), "listing");
       default -> Optional.empty();
     };
   }
 
-  private static Optional<String> unless(boolean present, String result) {
-    return present ? Optional.empty() : Optional.of(result);
+  private static Optional<String> nameIfMissing(boolean isPresent, String resultName) {
+    return isPresent ? Optional.empty() : Optional.of(resultName);
   }
 
   private static boolean isSet(@Nullable String value) {

@@ -29,14 +29,16 @@ public final class S3Clients {
    * Returns a builder that sends checksums only as headers. S3 with Object Lock needs a header, and
    * some S3-compatible stores refuse the trailers that the SDK sends by default.
    */
-  public static S3ClientBuilder builder(StorageSettings settings, Apache5HttpClient.Builder http) {
+  public static S3ClientBuilder builder(
+      StorageSettings settings, Apache5HttpClient.Builder httpBuilder) {
     return S3Client.builder()
         .httpClientBuilder(
-            http.connectionTimeout(CONNECT_TIMEOUT)
+            httpBuilder
+                .connectionTimeout(CONNECT_TIMEOUT)
                 .socketTimeout(SOCKET_TIMEOUT)
                 .connectionAcquisitionTimeout(SOCKET_TIMEOUT)
                 .maxConnections(MAX_CONNECTIONS))
-        .forcePathStyle(settings.pathStyle())
+        .forcePathStyle(settings.usesPathStyle())
         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
         .overrideConfiguration(override ->

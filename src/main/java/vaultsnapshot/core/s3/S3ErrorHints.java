@@ -19,19 +19,19 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
    * bucket's own account or organization. See 'Troubleshoot access denied (403 Forbidden) errors'
    * in the S3 user guide.
    */
-  private static final Pattern DENIAL =
+  private static final Pattern DENIAL_REASON =
       Pattern.compile(
           "is not authorized to perform: (?<action>\\S+) on resource: \\S+ (?:with an explicit deny in an? (?<denying>.+)|because no (?<lacking>.+) allows the \\S+ action)");
 
   private static final String ROLE_POLICY = "the IAM role's policy";
 
-  private static final String WITHOUT_LIST_PERMISSION =
+  private static final String LIST_PERMISSION_HINT =
       ". Without s3:ListBucket, S3 returns 403 instead of 404 for a missing object";
 
-  private static final String NOT_FROM_S3 =
+  private static final String NOT_FROM_S3_ADVICE =
       "The response has no S3 error code, so it may have come from a proxy or gateway. Check HTTPS_PROXY, NO_PROXY and AWS_ENDPOINT_URL_S3";
 
-  private static final String ALLOW_KEY =
+  private static final String ALLOW_KMS_KEY_ADVICE =
       "Allow kms:GenerateDataKey and kms:Decrypt on the bucket's key in "
           + ROLE_POLICY
           + " and in the key policy. Check that the key is enabled and in the bucket's region";
@@ -39,18 +39,20 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
   private static final String KEY_ID_ADVICE =
       "with the key's ARN as --key-id. For a stored object, 'aws s3api head-object' shows the ARN as SSEKMSKeyId";
 
-  private static final String DELETED_KEY =
+  private static final String DELETED_KEY_ADVICE =
       "A deleted key can't be recovered, so the snapshots that it encrypts are lost. Use another snapshot, or a replica";
 
   /** Returns advice on how to fix the error, or an empty string if S3's own message says enough. */
   String adviceFor(AwsErrorResponse response) {
-    String code = response.code();
+    String code = response.codeOrStatus();
     if (rejectsCredentials(response)) {
       return "The AWS credentials are expired or wrong. On the command line, renew them. In Lambda, check the function's role";
     }
     return switch (code) {
-      case "NoSuchBucket" -> "The bucket doesn't exist. Create it, or correct " + bucketSetting();
-      case "InvalidBucketName" -> "The bucket's name is invalid. Correct " + bucketSetting();
+      case "NoSuchBucket" ->
+          "The bucket doesn't exist. Create it, or correct " + describeBucketSetting();
+      case "InvalidBucketName" ->
+          "The bucket's name is invalid. Correct " + describeBucketSetting();
       case "PermanentRedirect",
           "AuthorizationHeaderMalformed",
           "IllegalLocationConstraintException",
@@ -63,7 +65,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
                       .orElse("another region"));
       case "HTTP 400" ->
           "S3 gave no reason. Common causes are expired credentials or a bucket in another region";
-      case "HTTP 404" -> NOT_FROM_S3;
+      case "HTTP 404" -> NOT_FROM_S3_ADVICE;
       case "NotImplemented", "HTTP 501" ->
           operation == S3Operation.COMPLETE_UPLOAD || operation == S3Operation.PUT
               ? "Backups need an object store that accepts If-None-Match, so that they never overwrite a snapshot. Update your S3-compatible store, or use another one"
@@ -71,7 +73,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
       case "MethodNotAllowed", "HTTP 405" ->
           operation == S3Operation.GET_POLICY
               ? "The bucket belongs to another AWS account, and S3 shows a bucket policy only to the owner's account. Use a bucket in the stack's account, and replicate the snapshots to the other account (docs/setup/replica.md)"
-              : code.equals("HTTP 405") ? NOT_FROM_S3 : "";
+              : code.equals("HTTP 405") ? NOT_FROM_S3_ADVICE : "";
       case "RequestTimeTooSkewed" -> "This machine's clock is wrong. Correct it";
       case "InvalidObjectState" ->
           "The object is archived. Retrieve it with 'aws s3api restore-object', and try again when S3 has restored it";
@@ -86,7 +88,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
       case "BadDigest", "InvalidDigest", "XAmzContentChecksumMismatch" ->
           "The data was corrupted in transit to S3. Check proxies and gateways in between";
       case "AccessDenied", "HTTP 403" ->
-          accessDenied(response.message()) + proxyHint(response.error());
+          accessDeniedAdvice(response.message()) + proxyHint(response.error());
       case "KMS.DisabledException" ->
           "The KMS key that encrypts this object is disabled, so nothing that it encrypts can be read or stored. Run 'aws kms enable-key' "
               + KEY_ID_ADVICE;
@@ -95,9 +97,9 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
               + KEY_ID_ADVICE;
       case "KMS.NotFoundException" ->
           operation == S3Operation.GET || operation == S3Operation.HEAD
-              ? "The KMS key that encrypts this object doesn't exist. " + DELETED_KEY
+              ? "The KMS key that encrypts this object doesn't exist. " + DELETED_KEY_ADVICE
               : "The KMS key for new objects doesn't exist in the bucket's region. Correct the bucket's default encryption, or EncryptionKey (a stack parameter)";
-      default -> code.startsWith("KMS.") ? ALLOW_KEY : "";
+      default -> code.startsWith("KMS.") ? ALLOW_KMS_KEY_ADVICE : "";
     };
   }
 
@@ -108,10 +110,10 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
             "InvalidAccessKeyId",
             "InvalidToken",
             "SignatureDoesNotMatch")
-        .contains(response.code());
+        .contains(response.codeOrStatus());
   }
 
-  private String bucketSetting() {
+  private String describeBucketSetting() {
     return "SNAPSHOT_BUCKET ('" + settings.bucket() + "')";
   }
 
@@ -125,22 +127,24 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
         : "";
   }
 
-  private String accessDenied(String message) {
+  private String accessDeniedAdvice(String message) {
     // KMS doesn't always tell a deleted key from one that the caller may not use.
     if (message.contains("The ciphertext refers to")) {
       return "%s. If the key no longer exists, that won't help. %s"
-          .formatted(ALLOW_KEY, DELETED_KEY);
+          .formatted(ALLOW_KMS_KEY_ADVICE, DELETED_KEY_ADVICE);
     }
-    Matcher denial = DENIAL.matcher(message);
+    Matcher denial = DENIAL_REASON.matcher(message);
     if (denial.find() && !denial.group("action").startsWith("kms:")) {
       return policyChangeAdvice(denial);
     }
-    return message.toLowerCase(Locale.ROOT).contains("kms") ? ALLOW_KEY : permissionAdvice();
+    return message.toLowerCase(Locale.ROOT).contains("kms")
+        ? ALLOW_KMS_KEY_ADVICE
+        : permissionAdvice();
   }
 
   /** Returns whether a Deny statement rejected an upload, as one that requires a KMS key does. */
   static boolean deniesUpload(AwsErrorResponse response) {
-    Matcher denial = DENIAL.matcher(response.message());
+    Matcher denial = DENIAL_REASON.matcher(response.message());
     return denial.find() && deniesUpload(denial);
   }
 
@@ -152,43 +156,44 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
     // Use the IAM action from S3's message, because it can differ from the operation's usual
     // action.
     String action = denial.group("action");
-    String permission = action + " on " + resource(action);
-    boolean explicit = denial.group("denying") != null;
+    String permission = action + " on " + resourceArnFor(action);
+    boolean isExplicitDeny = denial.group("denying") != null;
     String hint =
-        explicit
+        isExplicitDeny
             ? "A statement in %s denies %s. Change that statement, because an Allow statement can't override it"
-                .formatted(policy(denial.group("denying")), permission)
-            : "Allow " + permission + " in " + policy(denial.group("lacking"));
+                .formatted(describePolicy(denial.group("denying")), permission)
+            : "Allow " + permission + " in " + describePolicy(denial.group("lacking"));
     if (deniesUpload(denial)) {
       return hint
           + ". Exception: if the statement only requires an encryption header, leave it, and set EncryptionKey (a stack parameter) to the ARN of the required KMS key. For the CLI's own uploads, put that ARN in the environment variable "
-          + StorageSettings.KEY_VARIABLE;
+          + StorageSettings.KMS_KEY_VARIABLE;
     }
-    return action.equals(S3Operation.LIST.action()) && operation != S3Operation.LIST
+    return action.equals(S3Operation.LIST.iamAction()) && operation != S3Operation.LIST
         ? "%s%s. If the policy has a condition on s3:prefix, change its operator to StringLikeIfExists"
-            .formatted(hint, WITHOUT_LIST_PERMISSION)
+            .formatted(hint, LIST_PERMISSION_HINT)
         : hint;
   }
 
   private String permissionAdvice() {
-    String allow = "Allow " + operation.action() + " on " + resource(operation.action());
-    String allowInRole =
-        allow + " in " + ROLE_POLICY + ", and check that the bucket policy doesn't deny it";
+    String allowAdvice =
+        "Allow " + operation.iamAction() + " on " + resourceArnFor(operation.iamAction());
+    String allowInRoleAdvice =
+        allowAdvice + " in " + ROLE_POLICY + ", and check that the bucket policy doesn't deny it";
     return switch (operation) {
       case HEAD, GET ->
           "%s and s3:ListBucket on %s in %s%s. If the object is encrypted with KMS, also allow kms:Decrypt on its key"
-              .formatted(allow, bucketArn(), ROLE_POLICY, WITHOUT_LIST_PERMISSION);
+              .formatted(allowAdvice, bucketArn(), ROLE_POLICY, LIST_PERMISSION_HINT);
       case CREATE_UPLOAD, UPLOAD_PART, COMPLETE_UPLOAD, PUT ->
           "%s. If the bucket is encrypted with KMS, also allow kms:GenerateDataKey and kms:Decrypt on its key"
-              .formatted(allowInRole);
-      default -> allowInRole;
+              .formatted(allowInRoleAdvice);
+      default -> allowInRoleAdvice;
     };
   }
 
   /**
    * Returns the resource ARN on which an IAM policy must allow {@code action}, for use in a hint.
    */
-  private String resource(String action) {
+  private String resourceArnFor(String action) {
     if (operation.readsBucketSettings()) {
       return bucketArn();
     }
@@ -220,7 +225,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
     return settings.bucket().endsWith("-s3alias");
   }
 
-  private static String policy(String kind) {
+  private static String describePolicy(String kind) {
     return switch (kind.strip()) {
       case "resource-based policy" -> "the bucket policy";
       case "identity-based policy" -> ROLE_POLICY;

@@ -20,10 +20,10 @@ import vaultsnapshot.core.s3.RequiredResults.MissingResultException;
  */
 public record S3ErrorMapper(
     StorageSettings settings, Region region, S3Operation operation, String key) {
-  private static final String CHECK_NETWORK =
+  private static final String NETWORK_ADVICE =
       "Check the network connection to S3. A function in a VPC needs a gateway endpoint for S3 or a NAT gateway. If AWS_ENDPOINT_URL_S3 is set, check it too";
 
-  private static final String CHECK_PROXIES =
+  private static final String PROXY_ADVICE =
       ". Retries failed too. Try again later. If the error persists, check proxies and gateways between this program and S3";
 
   S3ErrorMapper(StorageSettings settings, Region region, S3Request request) {
@@ -43,7 +43,7 @@ public record S3ErrorMapper(
             + " wasn't sent, because the run timed out. The log shows how long each stage took");
   }
 
-  InterruptedException interrupted(SdkException cause) {
+  InterruptedException clearInterruptAndWrap(SdkException cause) {
     Thread.interrupted();
     InterruptedException interrupted =
         new InterruptedException(describeRequest() + " was interrupted");
@@ -62,15 +62,15 @@ public record S3ErrorMapper(
     String hint = new S3ErrorHints(settings, region, operation).adviceFor(response);
     String message =
         describeRequest() + " failed: " + response.describe() + (hint.isEmpty() ? "" : ". " + hint);
-    return new BucketException(message, isRetryable(error, response.code()), error);
+    return new BucketException(message, isRetryable(error, response.codeOrStatus()), error);
   }
 
   private BucketException explainMissingResponse(SdkException failure) {
-    Optional<String> permanent =
-        AwsSettingsError.explain(failure).or(() -> untrustedCertificate(failure));
-    String reason = permanent.orElseGet(() -> connectionProblem(failure));
+    Optional<String> permanentReason =
+        AwsSettingsError.explain(failure).or(() -> untrustedCertificateMessage(failure));
+    String reason = permanentReason.orElseGet(() -> connectionFailureMessage(failure));
     return new BucketException(
-        describeRequest() + " failed: " + reason, permanent.isEmpty(), failure);
+        describeRequest() + " failed: " + reason, permanentReason.isEmpty(), failure);
   }
 
   private String describeRequest() {
@@ -95,8 +95,8 @@ public record S3ErrorMapper(
         };
   }
 
-  private static Optional<String> untrustedCertificate(SdkException failure) {
-    return Failures.chain(failure).stream()
+  private static Optional<String> untrustedCertificateMessage(SdkException failure) {
+    return Failures.causeChain(failure).stream()
         .filter(SSLException.class::isInstance)
         .map(Throwable::getMessage)
         .filter(message -> message != null && message.contains("PKIX"))
@@ -106,26 +106,27 @@ public record S3ErrorMapper(
                 .formatted(message));
   }
 
-  private String connectionProblem(SdkException failure) {
+  private String connectionFailureMessage(SdkException failure) {
     if (failure instanceof ApiCallTimeoutException) {
-      return "the request timed out before S3 responded. " + CHECK_NETWORK;
+      return "the request timed out before S3 responded. " + NETWORK_ADVICE;
     }
-    for (Throwable cause : Failures.chain(failure)) {
+    for (Throwable cause : Failures.causeChain(failure)) {
       if (cause instanceof MissingResultException) {
-        return cause.getMessage() + CHECK_PROXIES;
+        return cause.getMessage() + PROXY_ADVICE;
       }
       if (cause instanceof XMLStreamException) {
-        return "the response wasn't valid XML" + CHECK_PROXIES;
+        return "the response wasn't valid XML" + PROXY_ADVICE;
       }
     }
-    String rootCause = Failures.chain(failure).getLast().toString();
-    if (rootCause.contains(" " + settings.bucket() + ".") && !rootCause.contains(".amazonaws.")) {
-      return rootCause
+    String rootCauseText = Failures.causeChain(failure).getLast().toString();
+    if (rootCauseText.contains(" " + settings.bucket() + ".")
+        && !rootCauseText.contains(".amazonaws.")) {
+      return rootCauseText
           + ". This host name can't be resolved. Your S3-compatible store probably expects the bucket's name in the path: set S3_PATH_STYLE=true";
     }
-    return Failures.chain(failure).stream().anyMatch(UnknownHostException.class::isInstance)
+    return Failures.causeChain(failure).stream().anyMatch(UnknownHostException.class::isInstance)
         ? "%s. This host name can't be resolved. Check DNS, the VPC's endpoint for S3, and AWS_ENDPOINT_URL_S3"
-            .formatted(rootCause)
-        : rootCause + ". Retries failed too. " + CHECK_NETWORK;
+            .formatted(rootCauseText)
+        : rootCauseText + ". Retries failed too. " + NETWORK_ADVICE;
   }
 }

@@ -25,11 +25,11 @@ public enum S3Operation {
   GET_POLICY("GetBucketPolicy", "s3:GetBucketPolicy");
 
   private final String apiName;
-  private final String action;
+  private final String iamAction;
 
-  S3Operation(String apiName, String action) {
+  S3Operation(String apiName, String iamAction) {
     this.apiName = apiName;
-    this.action = action;
+    this.iamAction = iamAction;
   }
 
   static S3Operation of(S3Request request) {
@@ -44,8 +44,8 @@ public enum S3Operation {
     return apiName;
   }
 
-  String action() {
-    return action;
+  String iamAction() {
+    return iamAction;
   }
 
   /**

@@ -37,13 +37,13 @@ public final class SnapshotUpload extends OutputStream {
   private final Bucket bucket;
   private final String key;
   private final Map<String, String> metadata;
-  private final CreateMultipartUploadResponse created;
+  private final CreateMultipartUploadResponse createResponse;
   private final PartBuffers buffers;
-  private final ExecutorService threads =
+  private final ExecutorService executor =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("part-", 1).factory());
   private final List<Future<CompletedPart>> parts = new ArrayList<>();
   private Optional<byte[]> buffer = Optional.empty();
-  private int filled;
+  private int filledBytes;
 
   /** Failed part uploads. The first failure stops further writes. */
   private final Deque<IOException> partFailures = new ConcurrentLinkedDeque<>();
@@ -55,8 +55,8 @@ public final class SnapshotUpload extends OutputStream {
    * Starts a multipart upload.
    *
    * @param bucket the S3 bucket. After its deadline, no more parts are sent
-   * @param metadata the user-defined metadata, which must contain {@value BucketObject#RUN_ID}. S3
-   *     accepts up to 2 KB of ASCII
+   * @param metadata the user-defined metadata, which must contain {@value BucketObject#RUN_ID_KEY}.
+   *     S3 accepts up to 2 KB of ASCII
    */
   public SnapshotUpload(
       Bucket bucket, String key, Map<String, String> metadata, PartBuffers buffers)
@@ -65,17 +65,17 @@ public final class SnapshotUpload extends OutputStream {
     this.key = key;
     this.metadata = Map.copyOf(metadata);
     this.buffers = buffers;
-    this.created = bucket.uploads().create(key, metadata);
+    this.createResponse = bucket.uploads().create(key, metadata);
   }
 
   /** Returns the ARN of the KMS key that encrypts the snapshot, if there is one. */
   public Optional<String> kmsKeyArn() {
-    return Optional.ofNullable(created.ssekmsKeyId());
+    return Optional.ofNullable(createResponse.ssekmsKeyId());
   }
 
   @Override
-  public void write(int single) throws IOException {
-    write(new byte[] {(byte) single}, 0, 1);
+  public void write(int singleByte) throws IOException {
+    write(new byte[] {(byte) singleByte}, 0, 1);
   }
 
   /**
@@ -86,21 +86,21 @@ public final class SnapshotUpload extends OutputStream {
   public void write(byte[] bytes, int offset, int length) throws IOException {
     int position = offset;
     while (position < offset + length) {
-      byte[] current = currentBuffer();
-      int count = Math.min(current.length - filled, offset + length - position);
-      System.arraycopy(bytes, position, current, filled, count);
-      filled += count;
+      byte[] partBuffer = takeBufferIfNeeded();
+      int count = Math.min(partBuffer.length - filledBytes, offset + length - position);
+      System.arraycopy(bytes, position, partBuffer, filledBytes, count);
+      filledBytes += count;
       position += count;
-      if (filled == current.length) {
-        sendPart();
+      if (filledBytes == partBuffer.length) {
+        submitBufferedPart();
       }
     }
   }
 
   /** Uploads the last part, and waits until all parts are uploaded. */
   public void sendRemainingParts() throws IOException, InterruptedException {
-    sendPart();
-    completedParts();
+    submitBufferedPart();
+    awaitParts();
   }
 
   /**
@@ -120,28 +120,28 @@ public final class SnapshotUpload extends OutputStream {
    */
   public BucketObject commit(long sizeBytes, String crc32c, Instant deadline)
       throws IOException, InterruptedException {
-    List<CompletedPart> completed = completedParts();
+    List<CompletedPart> completedParts = awaitParts();
     canAbort = false;
     try {
       CompleteMultipartUploadResponse response =
           bucket
               .withDeadline(deadline.minus(lookupTime(deadline)))
               .uploads()
-              .complete(key, created.uploadId(), completed, sizeBytes, crc32c);
+              .complete(key, createResponse.uploadId(), completedParts, sizeBytes, crc32c);
       return new BucketObject(
           bucket.settings().bucket(),
           key,
-          Bucket.versionId(response.versionId()),
+          Bucket.parseVersionId(response.versionId()),
           response.eTag(),
           sizeBytes,
           Optional.of(crc32c),
           metadata,
-          BucketObject.STANDARD,
+          BucketObject.STANDARD_STORAGE_CLASS,
           BucketObject.Availability.READABLE,
           Optional.empty(),
           Optional.empty());
     } catch (BucketException failure) {
-      return lookUpAfter(failure, sizeBytes, crc32c, deadline);
+      return resolveFailedCommit(failure, sizeBytes, crc32c, deadline);
     }
   }
 
@@ -151,48 +151,55 @@ public final class SnapshotUpload extends OutputStream {
    * stores nothing.
    */
   public void testCommit() throws IOException, InterruptedException {
-    CompletedPart missing =
-        completedParts().getLast().copy(part -> part.partNumber(parts.size() + 1));
+    CompletedPart missingPart =
+        awaitParts().getLast().copy(part -> part.partNumber(parts.size() + 1));
     try {
       bucket
           .uploads()
-          .complete(key, created.uploadId(), List.of(missing), 0, missing.checksumCRC32C());
+          .complete(
+              key,
+              createResponse.uploadId(),
+              List.of(missingPart),
+              0,
+              missingPart.checksumCRC32C());
     } catch (BucketException refused) {
       // An error about the missing part is expected, but differs between object stores. So fail
       // only if there was no response, or the request was denied or isn't supported.
-      boolean unanswered = refused.getCause() instanceof SdkClientException;
-      if (unanswered || refused.status() == 403 || refused.isUnsupported()) {
+      boolean hadNoResponse = refused.getCause() instanceof SdkClientException;
+      if (hadNoResponse || refused.status() == 403 || refused.isUnsupported()) {
         throw refused;
       }
     }
   }
 
-  private BucketObject lookUpAfter(
+  private BucketObject resolveFailedCommit(
       BucketException failure, long sizeBytes, String crc32c, Instant deadline)
       throws BucketException, InterruptedException {
-    Optional<BucketObject> found;
+    Optional<BucketObject> storedObject;
     try {
-      found = bucket.withDeadline(deadline).headWithChecksum(key);
+      storedObject = bucket.withDeadline(deadline).headWithChecksum(key);
     } catch (BucketException lookupFailure) {
       throw new UnclearCommitException(failure, lookupFailure);
     }
-    if (found.isEmpty() && failure.getCause() instanceof SdkClientException) {
+    if (storedObject.isEmpty() && failure.getCause() instanceof SdkClientException) {
       // The object doesn't exist yet, but S3 didn't respond to the commit, and may still complete
       // it.
       throw new UnclearCommitException(failure);
     }
-    Optional<BucketObject> own =
-        found.filter(existing ->
-            existing.sizeBytes() == sizeBytes
-                && existing.crc32c().equals(Optional.of(crc32c))
-                && existing.runId().equals(Optional.ofNullable(metadata.get(BucketObject.RUN_ID))));
-    if (own.isPresent()) {
-      return own.get();
+    Optional<BucketObject> matchingObject =
+        storedObject.filter(object ->
+            object.sizeBytes() == sizeBytes
+                && object.crc32c().equals(Optional.of(crc32c))
+                && object
+                    .runId()
+                    .equals(Optional.ofNullable(metadata.get(BucketObject.RUN_ID_KEY))));
+    if (matchingObject.isPresent()) {
+      return matchingObject.get();
     }
     // The lookup shows that this upload stored nothing, so it is safe to abort the upload.
     canAbort = true;
-    throw found.isPresent()
-        ? new AlreadyCommittedException(bucket.settings(), found.get(), failure)
+    throw storedObject.isPresent()
+        ? new AlreadyCommittedException(bucket.settings(), storedObject.get(), failure)
         : failure;
   }
 
@@ -201,16 +208,16 @@ public final class SnapshotUpload extends OutputStream {
    * remaining time, but at most {@code MAX_LOOKUP_TIME}.
    */
   private static Duration lookupTime(Instant deadline) {
-    Duration half = Duration.between(Instant.now(), deadline).dividedBy(2);
-    return half.compareTo(MAX_LOOKUP_TIME) < 0 ? half : MAX_LOOKUP_TIME;
+    Duration halfRemaining = Duration.between(Instant.now(), deadline).dividedBy(2);
+    return halfRemaining.compareTo(MAX_LOOKUP_TIME) < 0 ? halfRemaining : MAX_LOOKUP_TIME;
   }
 
   /** Deletes the uploaded parts, unless the snapshot was committed or may have been. */
   @Override
   public void close() throws IOException {
-    threads.shutdownNow();
+    executor.shutdownNow();
     // Waiting for the threads is quick, because an interrupt closes a virtual thread's socket.
-    threads.close();
+    executor.close();
     buffer.ifPresent(buffers::giveBack);
     buffer = Optional.empty();
     if (canAbort) {
@@ -226,10 +233,10 @@ public final class SnapshotUpload extends OutputStream {
       bucket
           .withDeadline(Instant.now().plus(ABORT_TIMEOUT))
           .uploads()
-          .abort(key, created.uploadId());
+          .abort(key, createResponse.uploadId());
     } catch (InterruptedException interrupted) {
       wasInterrupted = true;
-      throw interrupted(interrupted);
+      throw interruptedError(interrupted);
     } finally {
       if (wasInterrupted) {
         Thread.currentThread().interrupt();
@@ -237,12 +244,12 @@ public final class SnapshotUpload extends OutputStream {
     }
   }
 
-  private byte[] currentBuffer() throws IOException {
+  private byte[] takeBufferIfNeeded() throws IOException {
     if (buffer.isEmpty()) {
       try {
         buffer = Optional.of(buffers.take());
       } catch (InterruptedException interrupted) {
-        throw interrupted(interrupted);
+        throw interruptedError(interrupted);
       }
       if (!partFailures.isEmpty()) {
         throw partFailures.getFirst();
@@ -251,38 +258,40 @@ public final class SnapshotUpload extends OutputStream {
     return buffer.get();
   }
 
-  private void sendPart() {
+  private void submitBufferedPart() {
     if (buffer.isPresent()) {
-      byte[] full = buffer.get();
-      int length = filled;
-      int number = parts.size() + 1;
-      parts.add(threads.submit(() -> send(number, full, length)));
+      byte[] partBytes = buffer.get();
+      int length = filledBytes;
+      int partNumber = parts.size() + 1;
+      parts.add(executor.submit(() -> uploadPart(partNumber, partBytes, length)));
       buffer = Optional.empty();
-      filled = 0;
+      filledBytes = 0;
     }
   }
 
-  private CompletedPart send(int number, byte[] full, int length)
+  private CompletedPart uploadPart(int partNumber, byte[] partBytes, int length)
       throws IOException, InterruptedException {
     try {
-      return bucket.uploads().sendPart(key, created.uploadId(), number, full, length);
+      return bucket
+          .uploads()
+          .sendPart(key, createResponse.uploadId(), partNumber, partBytes, length);
     } catch (IOException failure) {
       partFailures.add(failure);
       throw failure;
     } finally {
-      buffers.giveBack(full);
+      buffers.giveBack(partBytes);
     }
   }
 
-  private List<CompletedPart> completedParts() throws IOException, InterruptedException {
-    List<CompletedPart> completed = new ArrayList<>();
+  private List<CompletedPart> awaitParts() throws IOException, InterruptedException {
+    List<CompletedPart> completedParts = new ArrayList<>();
     for (Future<CompletedPart> part : parts) {
-      completed.add(Task.await(part));
+      completedParts.add(Task.await(part));
     }
-    return completed;
+    return completedParts;
   }
 
-  private static InterruptedIOException interrupted(InterruptedException cause) {
+  private static InterruptedIOException interruptedError(InterruptedException cause) {
     InterruptedIOException interrupted = new InterruptedIOException("the upload was interrupted");
     interrupted.initCause(cause);
     return interrupted;

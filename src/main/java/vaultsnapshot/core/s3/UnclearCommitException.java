@@ -6,16 +6,16 @@ package vaultsnapshot.core.s3;
  * upload isn't aborted.
  */
 public final class UnclearCommitException extends BucketException {
-  UnclearCommitException(BucketException commit) {
-    super(commit.getMessage(), true, commit);
+  UnclearCommitException(BucketException commitFailure) {
+    super(commitFailure.getMessage(), true, commitFailure);
   }
 
-  UnclearCommitException(BucketException commit, BucketException lookup) {
+  UnclearCommitException(BucketException commitFailure, BucketException lookupFailure) {
     super(
         "It is unclear whether the snapshot was stored, because two S3 requests failed. (1) Finishing the upload: %s. (2) Checking whether the snapshot exists: %s"
-            .formatted(commit.getMessage(), lookup.getMessage()),
+            .formatted(commitFailure.getMessage(), lookupFailure.getMessage()),
         true,
-        commit);
-    addSuppressed(lookup);
+        commitFailure);
+    addSuppressed(lookupFailure);
   }
 }

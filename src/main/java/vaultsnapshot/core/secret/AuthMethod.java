@@ -22,17 +22,17 @@ enum AuthMethod {
   private final List<String> selectingKeys;
 
   /** The keys that select it only if no method's {@link #selectingKeys} key is present. */
-  private final List<String> suggestingKeys;
+  private final List<String> weaklySelectingKeys;
 
   private final List<String> otherKeys;
 
-  AuthMethod(List<String> selectingKeys, List<String> suggestingKeys, List<String> otherKeys) {
+  AuthMethod(List<String> selectingKeys, List<String> weaklySelectingKeys, List<String> otherKeys) {
     this.selectingKeys = selectingKeys;
-    this.suggestingKeys = suggestingKeys;
+    this.weaklySelectingKeys = weaklySelectingKeys;
     this.otherKeys = otherKeys;
   }
 
-  static Optional<AuthMethod> named(String name) {
+  static Optional<AuthMethod> findByName(String name) {
     return Stream.of(values()).filter(method -> method.id().equals(name)).findFirst();
   }
 
@@ -40,7 +40,8 @@ enum AuthMethod {
   static AuthMethod infer(Predicate<String> hasKey) {
     return Stream.concat(
             Stream.of(values()).filter(method -> method.selectingKeys.stream().anyMatch(hasKey)),
-            Stream.of(values()).filter(method -> method.suggestingKeys.stream().anyMatch(hasKey)))
+            Stream.of(values())
+                .filter(method -> method.weaklySelectingKeys.stream().anyMatch(hasKey)))
         .findFirst()
         .orElse(AWS);
   }
@@ -48,12 +49,12 @@ enum AuthMethod {
   /** Returns the keys from which {@link #infer} concludes a method. */
   static Stream<String> credentialKeys() {
     return Stream.of(values())
-        .flatMap(
-            method -> Stream.concat(method.selectingKeys.stream(), method.suggestingKeys.stream()));
+        .flatMap(method ->
+            Stream.concat(method.selectingKeys.stream(), method.weaklySelectingKeys.stream()));
   }
 
   /** Returns all names for a message, as in "token, approle or jwt". */
-  static String choices() {
+  static String describeChoices() {
     return Stream.of(values())
         .map(AuthMethod::id)
         .collect(Collectors.joining(", "))
@@ -66,6 +67,6 @@ enum AuthMethod {
   }
 
   Stream<String> keys() {
-    return Stream.of(selectingKeys, suggestingKeys, otherKeys).flatMap(List::stream);
+    return Stream.of(selectingKeys, weaklySelectingKeys, otherKeys).flatMap(List::stream);
   }
 }

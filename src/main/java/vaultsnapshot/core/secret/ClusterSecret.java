@@ -39,16 +39,16 @@ public record ClusterSecret(
    * @param displayNameOf the function that maps a JSON key of the secret to the name that error
    *     messages show for it, such as VAULT_CACERT for ca_cert
    */
-  public static ClusterSecret read(
+  public static ClusterSecret parse(
       String json, UnaryOperator<String> displayNameOf, InputProblems problems) {
     return ClusterSecretReader.read(json, displayNameOf, problems);
   }
 
-  public ClusterSecret with(IgnoredSettings other) {
+  public ClusterSecret withIgnoredSettings(IgnoredSettings newIgnoredSettings) {
     return new ClusterSecret(
         login,
         caCertificates,
-        other,
+        newIgnoredSettings,
         tlsServerName,
         allowedHosts,
         clientCertificate,
@@ -57,7 +57,7 @@ public record ClusterSecret(
   }
 
   /** Returns a warning if the Secrets Manager secret has unknown JSON keys. */
-  public Optional<String> warning() {
+  public Optional<String> unknownKeysWarning() {
     return ignoredKeys.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -66,7 +66,7 @@ public record ClusterSecret(
   }
 
   /** Returns the settings for a client of the nodes at {@code addresses}. */
-  public VaultSettings settings(List<URI> addresses, ProxySettings proxy) {
+  public VaultSettings toVaultSettings(List<URI> addresses, ProxySettings proxy) {
     return new VaultSettings(
         addresses,
         proxy,

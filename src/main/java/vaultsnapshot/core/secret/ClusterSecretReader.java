@@ -38,7 +38,7 @@ final class ClusterSecretReader {
    * Obsolete JSON keys that older Secrets Manager secrets may still contain, and that are ignored.
    * Vault's address comes from VAULT_ADDR.
    */
-  private static final Set<String> FORMER_KEYS = Set.of("address", "namespace");
+  private static final Set<String> OBSOLETE_KEYS = Set.of("address", "namespace");
 
   private static final Set<String> ARRAY_VALUED_KEYS =
       Set.of(normalize("allowed_hosts"), normalize("ca_cert"));
@@ -72,23 +72,23 @@ final class ClusterSecretReader {
     if (json.isEmpty()) {
       problems.add(
           "The Secrets Manager secret",
-          JsonSyntax.findError(text)
+          JsonSyntax.findErrorPosition(text)
                   .map("has a JSON syntax error near "::concat)
                   .orElse("isn't a JSON object, or has a duplicate key")
               + ". Use a value such as {\"role_id\": \"...\", \"secret_id\": \"...\"}. Store it from a file, because some shells strip the quotes");
     }
     ClusterSecretReader reader = new ClusterSecretReader(displayNameOf, problems);
-    json.ifPresent(object -> object.entrySet().forEach(reader::add));
+    json.ifPresent(object -> object.entrySet().forEach(reader::addMember));
     return json.isEmpty()
-        ? reader.readSecretWith(new Login.Token(new Secret("")))
-        : reader.secret();
+        ? reader.readSecretWithLogin(new Login.Token(new Secret("")))
+        : reader.readSecret();
   }
 
   /**
    * Stores one member of the secret's JSON under its normalized key. Null and blank values count as
    * absent, because Terraform writes them for unset values.
    */
-  private void add(Map.Entry<String, JsonElement> member) {
+  private void addMember(Map.Entry<String, JsonElement> member) {
     String key = normalize(member.getKey());
     JsonElement value = member.getValue();
     if (value.isJsonPrimitive()) {
@@ -102,7 +102,7 @@ final class ClusterSecretReader {
                   .map(item -> item.isJsonPrimitive() ? item.getAsString() : item.toString())
                   .collect(Collectors.joining(",")));
     }
-    if (FORMER_KEYS.contains(member.getKey())) {
+    if (OBSOLETE_KEYS.contains(member.getKey())) {
       return;
     }
     if (value.isJsonNull() || (value.isJsonPrimitive() && value.getAsString().isBlank())) {
@@ -110,49 +110,51 @@ final class ClusterSecretReader {
       return;
     }
     if (SecretKeyNames.isKnown(member.getKey()) && json.has(key) && !json.get(key).equals(value)) {
-      problems.add(show(member.getKey()), "is set twice, with different values. Remove one");
+      problems.add(
+          safeDisplayName(member.getKey()), "is set twice, with different values. Remove one");
     }
     json.add(key, value);
     unreadKeys.put(key, member.getKey());
   }
 
-  private String show(String key) {
+  private String safeDisplayName(String key) {
     return SecretKeyNames.isSafeToLog(key) ? displayNameOf.apply(key) : "(hidden)";
   }
 
-  private boolean has(String key) {
+  private boolean hasKey(String key) {
     return json.has(normalize(key));
   }
 
-  private ClusterSecret secret() {
+  private ClusterSecret readSecret() {
     String method =
         consumeText("method")
             .map(name -> name.toLowerCase(Locale.ROOT))
-            .orElseGet(() -> AuthMethod.infer(this::has).id());
-    ClusterSecret secret = readSecretWith(login(method));
-    List<String> unknown = new ArrayList<>();
+            .orElseGet(() -> AuthMethod.infer(this::hasKey).id());
+    ClusterSecret secret = readSecretWithLogin(consumeLogin(method));
+    List<String> unknownKeyNames = new ArrayList<>();
     for (String key : unreadKeys.values()) {
       if (SecretKeyNames.isCommentKey(key)) {
         continue;
       }
-      findMistake(key, method)
+      findKeyProblem(key, method)
           .ifPresentOrElse(
-              mistake -> problems.add(show(key), mistake), () -> unknown.add(show(key)));
+              mistake -> problems.add(safeDisplayName(key), mistake),
+              () -> unknownKeyNames.add(safeDisplayName(key)));
     }
-    if (!unknown.isEmpty()) {
-      requireCompleteLogin(secret.login(), InputProblems.joinFirstTen(unknown, ", "));
+    if (!unknownKeyNames.isEmpty()) {
+      reportIncompleteLogin(secret.login(), InputProblems.joinFirstTen(unknownKeyNames, ", "));
     }
     return secret;
   }
 
-  private Optional<String> findMistake(String extraKey, String method) {
+  private Optional<String> findKeyProblem(String extraKey, String method) {
     if (SecretKeyNames.isKnown(extraKey)) {
       return Optional.of(
           "isn't used by the %s auth method, which reads %s. Remove the key, or set 'method' to an auth method that uses it"
               .formatted(method, String.join(", ", requestedKeys)));
     }
-    return SecretKeyNames.similarTo(extraKey)
-        .filter(known -> requestedKeys.contains(known) && !has(known))
+    return SecretKeyNames.knownKeysSimilarTo(extraKey)
+        .filter(known -> requestedKeys.contains(known) && !hasKey(known))
         .findFirst()
         .map(known ->
             "looks like a misspelling of "
@@ -165,14 +167,14 @@ final class ClusterSecretReader {
    * credential. That is possible for an AppRole login without secret_id, and for an AWS login that
    * was chosen only because the secret has no other credentials.
    */
-  private void requireCompleteLogin(Login login, String unknownKeys) {
+  private void reportIncompleteLogin(Login login, String unknownKeys) {
     String problem = "is missing, and the secret has unknown keys: " + unknownKeys + ". ";
-    if (login instanceof Login.AppRole && !has("secret_id")) {
+    if (login instanceof Login.AppRole && !hasKey("secret_id")) {
       problems.add(
           displayNameOf.apply("secret_id"),
           problem + "Add secret_id, or remove those keys if the AppRole needs no secret ID");
     } else if (login instanceof Login.Aws
-        && Stream.of("method", "server_id", "sts_region").noneMatch(this::has)) {
+        && Stream.of("method", "server_id", "sts_region").noneMatch(this::hasKey)) {
       problems.add(
           displayNameOf.apply("method"),
           problem
@@ -180,15 +182,15 @@ final class ClusterSecretReader {
     }
   }
 
-  private ClusterSecret readSecretWith(Login login) {
-    Pem.Bundle cas =
+  private ClusterSecret readSecretWithLogin(Login login) {
+    Pem.Bundle caBundle =
         consumeText("ca_cert")
-            .map(pem -> Pem.caBundle(displayNameOf.apply("ca_cert"), pem, problems))
+            .map(pem -> Pem.parseCaBundle(displayNameOf.apply("ca_cert"), pem, problems))
             .orElse(Pem.Bundle.EMPTY);
     return new ClusterSecret(
         login,
-        cas.certificates(),
-        new IgnoredSettings(cas.skipped(), Optional.empty(), List.of()),
+        caBundle.certificates(),
+        new IgnoredSettings(caBundle.skipReasons(), Optional.empty(), List.of()),
         // Drop the dot of a fully qualified name, which neither SNI nor certificates contain.
         consumeText(
                 "tls_server_name", "[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?\\.?", "a host name")
@@ -199,42 +201,43 @@ final class ClusterSecretReader {
                 HostPattern.read(displayNameOf.apply("allowed_hosts"), host.strip(), problems)
                     .stream())
             .toList(),
-        clientCertificate(login instanceof Login.Cert),
+        consumeClientCertificate(login instanceof Login.Cert),
         consumeText("headers")
             .map(headers -> GatewayHeaders.read(displayNameOf.apply("headers"), headers, problems))
             .orElse(GatewayHeaders.NONE),
         // Keep this argument last, because evaluating the arguments above removes the keys that
         // they read from the map "unused".
-        unreadKeys.values().stream().map(this::show).toList());
+        unreadKeys.values().stream().map(this::safeDisplayName).toList());
   }
 
-  private Optional<ClientCertificate> clientCertificate(boolean required) {
+  private Optional<ClientCertificate> consumeClientCertificate(boolean isRequired) {
     List<X509Certificate> chain =
         consumeText("client_cert")
-            .map(pem -> Pem.certificates(displayNameOf.apply("client_cert"), pem, problems))
+            .map(
+                pem -> Pem.parseCertificateChain(displayNameOf.apply("client_cert"), pem, problems))
             .orElse(List.of());
     Optional<String> key = consumeText("client_key");
-    if (!has("client_cert") && key.isEmpty() && !required) {
+    if (!hasKey("client_cert") && key.isEmpty() && !isRequired) {
       return Optional.empty();
     }
     for (String name : List.of("client_cert", "client_key")) {
-      if (!has(name)) {
+      if (!hasKey(name)) {
         problems.add(
             displayNameOf.apply(name),
             "is missing. A client certificate requires both the certificate and its private key");
       }
     }
-    return key.flatMap(
-            pem -> Pem.privateKey(displayNameOf.apply("client_key"), new Secret(pem), problems))
+    return key.flatMap(pem ->
+            Pem.parsePrivateKey(displayNameOf.apply("client_key"), new Secret(pem), problems))
         .filter(_ -> !chain.isEmpty())
         .map(privateKey -> new ClientCertificate(chain, privateKey));
   }
 
-  private Login login(String method) {
+  private Login consumeLogin(String method) {
     String mount = consumeText("mount").orElse(method).replaceFirst("^/?auth/", "");
-    Optional<AuthMethod> known = AuthMethod.named(method);
+    Optional<AuthMethod> known = AuthMethod.findByName(method);
     if (known.isEmpty()) {
-      problems.add(displayNameOf.apply("method"), "must be " + AuthMethod.choices());
+      problems.add(displayNameOf.apply("method"), "must be " + AuthMethod.describeChoices());
       unreadKeys.clear();
       return new Login.Token(new Secret(""));
     }
@@ -246,9 +249,14 @@ final class ClusterSecretReader {
                       .orElseGet(() -> reportMissing("token", method))));
       case APPROLE ->
           new Login.AppRole(
-              mount, required("role_id", method), consumeText("secret_id").map(Secret::new));
-      case USERPASS -> new Login.Userpass(mount, required("username", method), password(method));
-      case LDAP -> new Login.Ldap(mount, required("username", method), password(method));
+              mount,
+              consumeRequiredText("role_id", method),
+              consumeText("secret_id").map(Secret::new));
+      case USERPASS ->
+          new Login.Userpass(
+              mount, consumeRequiredText("username", method), consumePassword(method));
+      case LDAP ->
+          new Login.Ldap(mount, consumeRequiredText("username", method), consumePassword(method));
       case CERT -> new Login.Cert(mount, consumeText("role"));
       case AWS ->
           new Login.Aws(
@@ -257,14 +265,15 @@ final class ClusterSecretReader {
               consumeText("server_id", HEADER_VALUE_PATTERN, "a string without spaces"),
               consumeText(
                   "sts_region", "[a-z]{2,4}(-[a-z]+)+-[0-9]{1,2}", "a Region such as eu-west-1"),
-              blankCredentials());
-      case JWT -> new Login.Jwt(mount, consumeText("role"), new Secret(required("jwt", method)));
+              blankCredentialKeys());
+      case JWT ->
+          new Login.Jwt(mount, consumeText("role"), new Secret(consumeRequiredText("jwt", method)));
     };
   }
 
   /** Returns the credentials that are blank, unless another key shows that aws is intended. */
-  private List<String> blankCredentials() {
-    if (has("method") || AuthMethod.AWS.keys().anyMatch(this::has)) {
+  private List<String> blankCredentialKeys() {
+    if (hasKey("method") || AuthMethod.AWS.keys().anyMatch(this::hasKey)) {
       return List.of();
     }
     return AuthMethod.credentialKeys().filter(key -> blankKeys.contains(normalize(key))).toList();
@@ -274,27 +283,27 @@ final class ClusterSecretReader {
    * Returns the password with its leading and trailing spaces, which may be part of it. Removes
    * trailing line breaks, which come from files and command output.
    */
-  private Secret password(String method) {
-    required("password", method);
+  private Secret consumePassword(String method) {
+    consumeRequiredText("password", method);
     return new Secret(Json.text(json, "password").orElse("").replaceFirst("[\\r\\n]+$", ""));
   }
 
-  private String required(String key, String method) {
+  private String consumeRequiredText(String key, String method) {
     return consumeText(key).orElseGet(() -> reportMissing(key, method));
   }
 
   private String reportMissing(String key, String method) {
-    if (!has(key)) {
+    if (!hasKey(key)) {
       problems.add(
           displayNameOf.apply(key), "is missing. The " + method + " auth method requires it");
     }
     return "";
   }
 
-  private Optional<String> consumeText(String key, String pattern, String expected) {
+  private Optional<String> consumeText(String key, String pattern, String expectedForm) {
     Optional<String> text = consumeText(key);
     if (text.isPresent() && !text.get().matches(pattern)) {
-      problems.add(displayNameOf.apply(key), "must be " + expected);
+      problems.add(displayNameOf.apply(key), "must be " + expectedForm);
       return Optional.empty();
     }
     return text;
@@ -304,7 +313,7 @@ final class ClusterSecretReader {
     requestedKeys.add(key);
     unreadKeys.remove(normalize(key));
     Optional<String> text = Json.text(json, normalize(key)).map(String::strip);
-    if (has(key) && text.isEmpty()) {
+    if (hasKey(key) && text.isEmpty()) {
       problems.add(displayNameOf.apply(key), "must be a string");
     }
     return text;

@@ -18,7 +18,7 @@ final class JsonSyntax {
    * Returns where parsing stopped, such as "line 3, column 2". Returns empty if the syntax is
    * valid, or the text doesn't begin like an object.
    */
-  static Optional<String> findError(String text) {
+  static Optional<String> findErrorPosition(String text) {
     if (!text.stripLeading().startsWith("{")) {
       return Optional.empty();
     }
@@ -33,7 +33,7 @@ final class JsonSyntax {
           .matcher(reader.toString())
           .results()
           .findFirst()
-          .map(found -> "line %s, column %s".formatted(found.group(1), found.group(2)));
+          .map(match -> "line %s, column %s".formatted(match.group(1), match.group(2)));
     }
   }
 }

@@ -33,8 +33,8 @@ import vaultsnapshot.core.text.Printable;
 public final class Pem {
   private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "EdDSA");
 
-  private static final Pattern END = Pattern.compile("-----END CERTIFICATE-----");
-  private static final String DAMAGED =
+  private static final Pattern CERTIFICATE_END = Pattern.compile("-----END CERTIFICATE-----");
+  private static final String DAMAGED_MESSAGE =
       "contains a damaged certificate. Copy the whole PEM file again";
 
   private Pem() {}
@@ -42,9 +42,9 @@ public final class Pem {
   /**
    * The certificates in a PEM text.
    *
-   * @param skipped a description of each certificate that Java can't parse
+   * @param skipReasons a description of each certificate that Java can't parse
    */
-  public record Bundle(List<X509Certificate> certificates, List<String> skipped) {
+  public record Bundle(List<X509Certificate> certificates, List<String> skipReasons) {
     static final Bundle EMPTY = new Bundle(List.of(), List.of());
   }
 
@@ -52,13 +52,13 @@ public final class Pem {
    * Parses a certificate chain. If the text has no certificate or a damaged one, adds a problem
    * about the setting named {@code settingName}, and returns an empty list.
    */
-  public static List<X509Certificate> certificates(
+  public static List<X509Certificate> parseCertificateChain(
       String settingName, String pem, InputProblems problems) {
     Bundle chain = parse(settingName, pem, problems);
-    if (chain.skipped().isEmpty()) {
+    if (chain.skipReasons().isEmpty()) {
       return chain.certificates();
     }
-    problems.add(settingName, DAMAGED);
+    problems.add(settingName, DAMAGED_MESSAGE);
     return List.of();
   }
 
@@ -66,30 +66,32 @@ public final class Pem {
    * Parses a list of CAs, and skips those that Java can't parse. Go accepts more, such as a CA
    * without a subject. Adds a problem if none remains, because no CAs would mean the public ones.
    */
-  public static Bundle caBundle(String settingName, String pem, InputProblems problems) {
+  public static Bundle parseCaBundle(String settingName, String pem, InputProblems problems) {
     Bundle bundle = parse(settingName, pem, problems);
     if (bundle.certificates().isEmpty()) {
       return bundle;
     }
-    Stream<String> withoutBegin =
-        END.matcher(normalize(pem))
+    Stream<String> missingBeginReasons =
+        CERTIFICATE_END
+            .matcher(normalize(pem))
             .results()
-            .skip((long) bundle.certificates().size() + bundle.skipped().size())
+            .skip((long) bundle.certificates().size() + bundle.skipReasons().size())
             .map(_ -> "a certificate without its BEGIN line in " + settingName);
     return new Bundle(
-        bundle.certificates(), Stream.concat(bundle.skipped().stream(), withoutBegin).toList());
+        bundle.certificates(),
+        Stream.concat(bundle.skipReasons().stream(), missingBeginReasons).toList());
   }
 
   private static Bundle parse(String settingName, String pem, InputProblems problems) {
     List<byte[]> blocks;
     try {
-      blocks = blocks("CERTIFICATE", pem);
+      blocks = decodeBlocks("CERTIFICATE", pem);
     } catch (IllegalArgumentException notBase64) {
-      problems.add(settingName, DAMAGED);
+      problems.add(settingName, DAMAGED_MESSAGE);
       return Bundle.EMPTY;
     }
     List<X509Certificate> certificates = new ArrayList<>();
-    List<String> skipped = new ArrayList<>();
+    List<String> skipReasons = new ArrayList<>();
     for (int i = 0; i < blocks.size(); i++) {
       try {
         certificates.add(
@@ -98,36 +100,39 @@ public final class Pem {
                     .generateCertificate(new ByteArrayInputStream(blocks.get(i))));
       } catch (CertificateException unreadable) {
         String reason =
-            Printable.escapeLine(String.valueOf(Failures.chain(unreadable).getLast().getMessage()));
-        skipped.add("certificate %d of %d (%s)".formatted(i + 1, blocks.size(), reason));
+            Printable.escapeLine(
+                String.valueOf(Failures.causeChain(unreadable).getLast().getMessage()));
+        skipReasons.add("certificate %d of %d (%s)".formatted(i + 1, blocks.size(), reason));
       }
     }
     if (certificates.isEmpty()) {
       problems.add(
           settingName,
-          skipped.isEmpty()
+          skipReasons.isEmpty()
               ? "contains no certificate. Use PEM with -----BEGIN CERTIFICATE-----"
               : "contains no certificate that Java can parse: %s. %s"
                   .formatted(
-                      InputProblems.joinFirstTen(skipped, ", "),
+                      InputProblems.joinFirstTen(skipReasons, ", "),
                       ConnectionHelp.SEE_TROUBLESHOOTING));
       return Bundle.EMPTY;
     }
     return new Bundle(
         List.copyOf(certificates),
-        skipped.stream().map(one -> one + " in " + settingName).toList());
+        skipReasons.stream().map(skipReason -> skipReason + " in " + settingName).toList());
   }
 
   /**
    * Parses an unencrypted private key in PKCS#8, PKCS#1 or SEC 1. If the PEM text has no such key,
    * adds a problem about the setting named {@code settingName}, and returns empty.
    */
-  public static Optional<PrivateKey> privateKey(
+  public static Optional<PrivateKey> parsePrivateKey(
       String settingName, Secret pem, InputProblems problems) {
     Optional<PrivateKey> key = Optional.empty();
     try {
       key =
-          blocks("(?:RSA |EC )?PRIVATE KEY", pem.value()).stream().flatMap(Pem::keysIn).findFirst();
+          decodeBlocks("(?:RSA |EC )?PRIVATE KEY", pem.value()).stream()
+              .flatMap(Pem::keysIn)
+              .findFirst();
     } catch (IllegalArgumentException notBase64) {
       // The key stays empty, so the check below reports the problem.
     }
@@ -141,8 +146,9 @@ public final class Pem {
 
   /** Tries each form, whatever the block's label says, as Go does. */
   private static Stream<PrivateKey> keysIn(byte[] der) {
-    return Stream.concat(Stream.of(der, Pkcs8.ofRsa(der)), Pkcs8.ofEc(der).stream())
-        .flatMap(pkcs8 -> KEY_ALGORITHMS.stream().flatMap(name -> key(name, pkcs8).stream()));
+    return Stream.concat(Stream.of(der, Pkcs8.wrapRsaKey(der)), Pkcs8.wrapEcKey(der).stream())
+        .flatMap(
+            pkcs8 -> KEY_ALGORITHMS.stream().flatMap(name -> tryDecodeKey(name, pkcs8).stream()));
   }
 
   public static String encode(X509Certificate certificate) {
@@ -158,15 +164,15 @@ public final class Pem {
     return new Secret(encode("PRIVATE KEY", key.getEncoded()));
   }
 
-  private static String encode(String label, byte[] der) {
+  private static String encode(String blockLabel, byte[] der) {
     Base64.Encoder encoder = Base64.getMimeEncoder(64, new byte[] {'\n'});
     return "-----BEGIN %s-----\n%s\n-----END %s-----\n"
-        .formatted(label, encoder.encodeToString(der), label);
+        .formatted(blockLabel, encoder.encodeToString(der), blockLabel);
   }
 
-  private static List<byte[]> blocks(String label, String pem) {
-    String begin = "-----BEGIN " + label + "-----";
-    return Pattern.compile(begin + "(?:([^-]*)-----END " + label + "-----)?")
+  private static List<byte[]> decodeBlocks(String blockLabel, String pem) {
+    String begin = "-----BEGIN " + blockLabel + "-----";
+    return Pattern.compile(begin + "(?:([^-]*)-----END " + blockLabel + "-----)?")
         .matcher(normalize(pem))
         .results()
         .map(block -> Optional.ofNullable(block.group(1)).orElse("(no end)"))
@@ -181,11 +187,11 @@ public final class Pem {
         : text;
   }
 
-  private static Optional<PrivateKey> key(String algorithm, byte[] der) {
+  private static Optional<PrivateKey> tryDecodeKey(String algorithm, byte[] der) {
     try {
       return Optional.of(
           KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der)));
-    } catch (InvalidKeySpecException otherAlgorithm) {
+    } catch (InvalidKeySpecException wrongAlgorithm) {
       return Optional.empty();
     } catch (GeneralSecurityException impossible) {
       throw new IllegalStateException("The JVM doesn't support " + algorithm + " keys", impossible);

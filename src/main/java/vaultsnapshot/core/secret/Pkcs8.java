@@ -22,42 +22,44 @@ final class Pkcs8 {
   private static final byte[] VERSION = HexFormat.of().parseHex("020100");
 
   /** The OID rsaEncryption, and NULL as its parameters. */
-  private static final byte[] RSA = HexFormat.of().parseHex("06092a864886f70d0101010500");
+  private static final byte[] RSA_ALGORITHM_ID =
+      HexFormat.of().parseHex("06092a864886f70d0101010500");
 
   /** The OID id-ecPublicKey. Its parameters are the curve. */
-  private static final byte[] EC = HexFormat.of().parseHex("06072a8648ce3d0201");
+  private static final byte[] EC_ALGORITHM_OID = HexFormat.of().parseHex("06072a8648ce3d0201");
 
   private Pkcs8() {}
 
   /** Converts the content of {@code BEGIN RSA PRIVATE KEY} (PKCS#1). */
-  static byte[] ofRsa(byte[] key) {
-    return wrap(element(SEQUENCE, RSA), key);
+  static byte[] wrapRsaKey(byte[] key) {
+    return wrap(encodeElement(SEQUENCE, RSA_ALGORITHM_ID), key);
   }
 
   /**
    * Converts the content of {@code BEGIN EC PRIVATE KEY} (RFC 5915). Returns empty unless the key
    * names its curve.
    */
-  static Optional<byte[]> ofEc(byte[] key) {
+  static Optional<byte[]> wrapEcKey(byte[] key) {
     try {
-      ByteBuffer fields = ByteBuffer.wrap(read(SEQUENCE, ByteBuffer.wrap(key)));
-      read(INTEGER, fields);
-      read(OCTET_STRING, fields);
-      return Optional.of(wrap(element(SEQUENCE, EC, read(EC_PARAMETERS, fields)), key));
-    } catch (BufferUnderflowException | IllegalArgumentException otherContent) {
+      ByteBuffer fields = ByteBuffer.wrap(readElement(SEQUENCE, ByteBuffer.wrap(key)));
+      readElement(INTEGER, fields);
+      readElement(OCTET_STRING, fields);
+      return Optional.of(
+          wrap(encodeElement(SEQUENCE, EC_ALGORITHM_OID, readElement(EC_PARAMETERS, fields)), key));
+    } catch (BufferUnderflowException | IllegalArgumentException notAnEcKey) {
       return Optional.empty();
     }
   }
 
   private static byte[] wrap(byte[] algorithm, byte[] key) {
-    return element(SEQUENCE, VERSION, algorithm, element(OCTET_STRING, key));
+    return encodeElement(SEQUENCE, VERSION, algorithm, encodeElement(OCTET_STRING, key));
   }
 
   /** Reads the content of a DER element. No part of an EC key is longer than 255 bytes. */
-  private static byte[] read(int tag, ByteBuffer der) {
-    int found = Byte.toUnsignedInt(der.get());
+  private static byte[] readElement(int tag, ByteBuffer der) {
+    int actualTag = Byte.toUnsignedInt(der.get());
     int length = Byte.toUnsignedInt(der.get());
-    if (found != tag || length == 0x80 || length > 0x81) {
+    if (actualTag != tag || length == 0x80 || length > 0x81) {
       throw new IllegalArgumentException("Not an EC key");
     }
     byte[] content = new byte[length == 0x81 ? Byte.toUnsignedInt(der.get()) : length];
@@ -65,7 +67,7 @@ final class Pkcs8 {
     return content;
   }
 
-  private static byte[] element(int tag, byte[]... parts) {
+  private static byte[] encodeElement(int tag, byte[]... parts) {
     int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
     int lengthBytes =
         length < 0x80 ? 0 : Math.ceilDiv(BigInteger.valueOf(length).bitLength(), Byte.SIZE);

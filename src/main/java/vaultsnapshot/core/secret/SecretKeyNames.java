@@ -10,15 +10,15 @@ import java.util.stream.Stream;
  * safe to log.
  */
 final class SecretKeyNames {
-  private static final List<String> OF_ANY_METHOD =
+  private static final List<String> COMMON_KEYS =
       List.of("method", "mount", "ca_cert", "tls_server_name", "allowed_hosts", "headers");
-  private static final List<String> KNOWN =
-      Stream.concat(
-              OF_ANY_METHOD.stream(), Stream.of(AuthMethod.values()).flatMap(AuthMethod::keys))
+  private static final List<String> KNOWN_KEYS =
+      Stream.concat(COMMON_KEYS.stream(), Stream.of(AuthMethod.values()).flatMap(AuthMethod::keys))
           .distinct()
           .toList();
 
-  private static final List<String> REMARKS = List.of("note", "notes", "comment", "description");
+  private static final List<String> COMMENT_KEYS =
+      List.of("note", "notes", "comment", "description");
 
   private static final int MAX_EDITS = 2;
 
@@ -27,7 +27,7 @@ final class SecretKeyNames {
    * arbitrary name could be a password that was entered as a key, because a password can look like
    * any identifier.
    */
-  private static final Pattern COMMON_WORDS =
+  private static final Pattern HARMLESS_WORDS =
       Pattern.compile(
           "(accessor|address|addr|at|by|cluster|comment|created|date|description|environment|env"
               + "|expiration|expires|id|key|last|lease|managed|metadata|name|num|owner|previous|role"
@@ -45,39 +45,40 @@ final class SecretKeyNames {
 
   /** Returns whether the key holds text for people, and so is never a misspelled credential. */
   static boolean isCommentKey(String key) {
-    return REMARKS.contains(normalize(key));
+    return COMMENT_KEYS.contains(normalize(key));
   }
 
   static boolean isKnown(String key) {
-    return KNOWN.stream().map(SecretKeyNames::normalize).anyMatch(normalize(key)::equals);
+    return KNOWN_KEYS.stream().map(SecretKeyNames::normalize).anyMatch(normalize(key)::equals);
   }
 
   /**
    * Returns the known JSON keys of which {@code key} may be a misspelling: those within an edit
    * distance of two, after normalization.
    */
-  static Stream<String> similarTo(String key) {
-    String given = normalize(key);
-    return KNOWN.stream().filter(known -> isWithin(MAX_EDITS, given, normalize(known)));
+  static Stream<String> knownKeysSimilarTo(String key) {
+    String normalizedKey = normalize(key);
+    return KNOWN_KEYS.stream()
+        .filter(knownKey -> isWithinEditDistance(MAX_EDITS, normalizedKey, normalize(knownKey)));
   }
 
   static boolean isSafeToLog(String key) {
     return key.matches("[A-Za-z_ -]{1,32}")
         && (isCommentKey(key)
-            || COMMON_WORDS.matcher(normalize(key)).matches()
-            || similarTo(key).findAny().isPresent());
+            || HARMLESS_WORDS.matcher(normalize(key)).matches()
+            || knownKeysSimilarTo(key).findAny().isPresent());
   }
 
-  private static boolean isWithin(int edits, String first, String second) {
-    if (Math.abs(first.length() - second.length()) > edits) {
+  private static boolean isWithinEditDistance(int maxEdits, String firstText, String secondText) {
+    if (Math.abs(firstText.length() - secondText.length()) > maxEdits) {
       return false;
-    } else if (first.isEmpty() || second.isEmpty()) {
+    } else if (firstText.isEmpty() || secondText.isEmpty()) {
       return true;
-    } else if (first.charAt(0) == second.charAt(0)) {
-      return isWithin(edits, first.substring(1), second.substring(1));
+    } else if (firstText.charAt(0) == secondText.charAt(0)) {
+      return isWithinEditDistance(maxEdits, firstText.substring(1), secondText.substring(1));
     }
-    return isWithin(edits - 1, first.substring(1), second.substring(1))
-        || isWithin(edits - 1, first.substring(1), second)
-        || isWithin(edits - 1, first, second.substring(1));
+    return isWithinEditDistance(maxEdits - 1, firstText.substring(1), secondText.substring(1))
+        || isWithinEditDistance(maxEdits - 1, firstText.substring(1), secondText)
+        || isWithinEditDistance(maxEdits - 1, firstText, secondText.substring(1));
   }
 }

@@ -18,7 +18,7 @@ public interface SecretSource {
    * Provides the token and connection settings that the CLI has read from its environment
    * variables. Every other source reads Secrets Manager.
    */
-  record Given(ClusterSecret secret) implements SecretSource {
+  record FromEnvironment(ClusterSecret secret) implements SecretSource {
     @Override
     public ClusterSecret read(Instant deadline) {
       return secret;

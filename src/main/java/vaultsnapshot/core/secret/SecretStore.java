@@ -31,7 +31,7 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
    * Returns a new client for the Region of the secret, which uses {@code endpoint} if that is
    * present. The caller must close the client.
    */
-  public static SecretsManagerClient client(String secretId, Optional<URI> endpoint) {
+  public static SecretsManagerClient newClient(String secretId, Optional<URI> endpoint) {
     SecretsManagerClientBuilder builder =
         SecretsManagerClient.builder()
             .httpClientBuilder(
@@ -52,26 +52,28 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
           "The Secrets Manager secret %s couldn't be read: the response had status 200, but no value. Check proxies and gateways between the function and Secrets Manager."
               .formatted(secretId));
     }
-    ClusterSecret secret = ClusterSecret.read(text(response), "'%s'"::formatted, problems);
+    ClusterSecret secret = ClusterSecret.parse(secretText(response), "'%s'"::formatted, problems);
     problems.throwIfAny("The Secrets Manager secret " + secretId);
     return secret;
   }
 
   private GetSecretValueResponse fetch(Instant deadline) throws ExplainedException {
-    Duration remaining = Duration.between(Instant.now(), deadline);
-    if (!remaining.isPositive()) {
+    Duration remainingTime = Duration.between(Instant.now(), deadline);
+    if (!remainingTime.isPositive()) {
       throw new ExplainedException(
           "The Secrets Manager secret %s wasn't read, because the run timed out. The log shows how long each stage took."
               .formatted(secretId));
     }
     try {
       return client.getSecretValue(request ->
-          request.secretId(secretId).overrideConfiguration(call -> call.apiCallTimeout(remaining)));
+          request
+              .secretId(secretId)
+              .overrideConfiguration(overrides -> overrides.apiCallTimeout(remainingTime)));
     } catch (AwsServiceException error) {
       AwsErrorResponse response = new AwsErrorResponse(error);
-      throw failure(response.describe() + advice(response), error);
+      throw readError(response.describe() + advice(response), error);
     } catch (SdkClientException failure) {
-      throw failure(
+      throw readError(
           AwsSettingsError.explain(failure)
               .orElseGet(() ->
                   "%s. A function in a VPC needs a NAT gateway or the interface endpoint 'secretsmanager', and a security group that allows port 443"
@@ -81,13 +83,13 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
   }
 
   /** Returns the secret's value as text, even if it was stored as binary. */
-  public static String text(GetSecretValueResponse response) {
+  public static String secretText(GetSecretValueResponse response) {
     return Optional.ofNullable(response.secretString())
         .map(TextDecoder::repair)
         .orElseGet(() -> TextDecoder.decode(response.secretBinary().asByteArray()));
   }
 
-  private ExplainedException failure(String reason, Exception cause) {
+  private ExplainedException readError(String reason, Exception cause) {
     return new ExplainedException(
         "The Secrets Manager secret " + secretId + " couldn't be read: " + reason + ".", cause);
   }
@@ -95,10 +97,10 @@ public record SecretStore(SecretsManagerClient client, String secretId) implemen
   private static String advice(AwsErrorResponse response) {
     if (response.message().contains("staging label")) {
       return ". The secret has no value yet. Store one with: aws secretsmanager put-secret-value";
-    } else if (response.code().startsWith("ResourceNotFoundException")) {
+    } else if (response.codeOrStatus().startsWith("ResourceNotFoundException")) {
       return ". Correct CREDENTIALS_SECRET (stack parameter CredentialsSecretArn). For a secret in another account or Region, use the full ARN";
-    } else if (response.code().startsWith("AccessDenied")
-        || response.code().startsWith("DecryptionFailure")) {
+    } else if (response.codeOrStatus().startsWith("AccessDenied")
+        || response.codeOrStatus().startsWith("DecryptionFailure")) {
       return ". The function's role needs secretsmanager:GetSecretValue on the secret, and kms:Decrypt on its KMS key if it has one. Also check the resource policies of the secret and the key. The stack parameter CredentialsSecretArn must be the full ARN, which ends with the six random characters that Secrets Manager appends to the secret's name";
     }
     return "";

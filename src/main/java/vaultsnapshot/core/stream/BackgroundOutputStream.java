@@ -16,16 +16,16 @@ import vaultsnapshot.core.tasks.Task;
  * only once a whole buffer has been filled.
  */
 public final class BackgroundOutputStream extends OutputStream {
-  static final int PIECE_BYTES = 256 << 10;
+  static final int BUFFER_BYTES = 256 << 10;
 
   /**
    * The maximum number of buffers that wait to be written. Further writes block, so that memory use
    * stays constant.
    */
-  static final int MAX_PIECES = 8;
+  static final int MAX_PENDING_BUFFERS = 8;
 
   private final OutputStream out;
-  private final ExecutorService thread =
+  private final ExecutorService executor =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("background-output").factory());
 
@@ -33,10 +33,10 @@ public final class BackgroundOutputStream extends OutputStream {
    * The background writes, oldest first. Each future returns its buffer once that has been written
    * and can be reused.
    */
-  private final Queue<Future<byte[]>> pending = new ArrayDeque<>();
+  private final Queue<Future<byte[]>> pendingWrites = new ArrayDeque<>();
 
-  private byte[] piece = new byte[PIECE_BYTES];
-  private int filled;
+  private byte[] buffer = new byte[BUFFER_BYTES];
+  private int filledBytes;
 
   /** Creates a stream that writes to {@code out}, and never closes it. */
   public BackgroundOutputStream(OutputStream out) {
@@ -44,31 +44,32 @@ public final class BackgroundOutputStream extends OutputStream {
   }
 
   @Override
-  public void write(int single) throws IOException {
-    write(new byte[] {(byte) single}, 0, 1);
+  public void write(int singleByte) throws IOException {
+    write(new byte[] {(byte) singleByte}, 0, 1);
   }
 
   @Override
   public void write(byte[] bytes, int offset, int length) throws IOException {
-    for (int done = 0; done < length; ) {
-      int step = Math.min(length - done, PIECE_BYTES - filled);
-      System.arraycopy(bytes, offset + done, piece, filled, step);
-      filled += step;
-      done += step;
-      if (filled == PIECE_BYTES) {
-        handOverPiece();
+    for (int copiedBytes = 0; copiedBytes < length; ) {
+      int count = Math.min(length - copiedBytes, BUFFER_BYTES - filledBytes);
+      System.arraycopy(bytes, offset + copiedBytes, buffer, filledBytes, count);
+      filledBytes += count;
+      copiedBytes += count;
+      if (filledBytes == BUFFER_BYTES) {
+        submitBuffer();
       }
     }
   }
 
-  private void handOverPiece() throws IOException {
-    byte[] full = piece;
-    piece = pending.size() < MAX_PIECES ? new byte[PIECE_BYTES] : awaitOldest();
-    filled = 0;
-    pending.add(
-        thread.submit(() -> {
-          out.write(full);
-          return full;
+  private void submitBuffer() throws IOException {
+    byte[] fullBuffer = buffer;
+    buffer =
+        pendingWrites.size() < MAX_PENDING_BUFFERS ? new byte[BUFFER_BYTES] : awaitOldestWrite();
+    filledBytes = 0;
+    pendingWrites.add(
+        executor.submit(() -> {
+          out.write(fullBuffer);
+          return fullBuffer;
         }));
   }
 
@@ -76,11 +77,11 @@ public final class BackgroundOutputStream extends OutputStream {
    * Waits for the oldest background write, and returns its buffer for reuse. A failed write stays
    * in the queue, so that every later flush fails too.
    */
-  private byte[] awaitOldest() throws IOException {
+  private byte[] awaitOldestWrite() throws IOException {
     try {
-      byte[] free = Task.await(pending.element());
-      pending.remove();
-      return free;
+      byte[] freeBuffer = Task.await(pendingWrites.element());
+      pendingWrites.remove();
+      return freeBuffer;
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new ClosedByInterruptException();
@@ -90,11 +91,11 @@ public final class BackgroundOutputStream extends OutputStream {
   /** Waits until all bytes have been written to the underlying stream, and flushes that stream. */
   @Override
   public void flush() throws IOException {
-    while (!pending.isEmpty()) {
-      awaitOldest();
+    while (!pendingWrites.isEmpty()) {
+      awaitOldestWrite();
     }
-    out.write(piece, 0, filled);
-    filled = 0;
+    out.write(buffer, 0, filledBytes);
+    filledBytes = 0;
     out.flush();
   }
 
@@ -104,7 +105,7 @@ public final class BackgroundOutputStream extends OutputStream {
    */
   @Override
   public void close() {
-    thread.shutdownNow();
-    thread.close();
+    executor.shutdownNow();
+    executor.close();
   }
 }

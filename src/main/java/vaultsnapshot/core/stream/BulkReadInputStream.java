@@ -11,8 +11,8 @@ import java.io.OutputStream;
 public abstract class BulkReadInputStream extends InputStream {
   @Override
   public final int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    byte[] singleByte = new byte[1];
+    return read(singleByte, 0, 1) < 0 ? -1 : singleByte[0] & 0xff;
   }
 
   @Override

@@ -10,18 +10,18 @@ import java.io.OutputStream;
  */
 public final class CopyingInputStream extends BulkReadInputStream {
   private final InputStream in;
-  private final OutputStream copy;
+  private final OutputStream out;
 
-  public CopyingInputStream(InputStream in, OutputStream copy) {
+  public CopyingInputStream(InputStream in, OutputStream out) {
     this.in = in;
-    this.copy = copy;
+    this.out = out;
   }
 
   @Override
   public int read(byte[] buffer, int offset, int length) throws IOException {
     int count = in.read(buffer, offset, length);
     if (count > 0) {
-      copy.write(buffer, offset, count);
+      out.write(buffer, offset, count);
     }
     return count;
   }

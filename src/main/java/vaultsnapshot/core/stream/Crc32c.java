@@ -10,13 +10,13 @@ public final class Crc32c {
   private final CRC32C checksum = new CRC32C();
 
   /** Returns the checksum of a text in UTF-8. */
-  public static String of(String text) {
+  public static String base64Of(String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-    return of(bytes, bytes.length);
+    return base64Of(bytes, bytes.length);
   }
 
   /** Returns the checksum of the first {@code length} bytes. */
-  public static String of(byte[] bytes, int length) {
+  public static String base64Of(byte[] bytes, int length) {
     Crc32c crc32c = new Crc32c();
     crc32c.update(bytes, length);
     return crc32c.base64();

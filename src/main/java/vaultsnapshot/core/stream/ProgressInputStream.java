@@ -7,27 +7,27 @@ import java.util.function.LongConsumer;
 /** Reports how many bytes were read from a stream. */
 public final class ProgressInputStream extends BulkReadInputStream {
   private final InputStream in;
-  private final LongConsumer onBytes;
-  private long readBytes;
+  private final LongConsumer onProgress;
+  private long bytesRead;
 
   /**
    * Creates a stream that reports its progress.
    *
-   * @param onBytes the callback that receives the total number of bytes read so far, on the reading
-   *     thread. This constructor calls it with 0
+   * @param onProgress the callback that receives the total number of bytes read so far, on the
+   *     reading thread. This constructor calls it with 0
    */
-  public ProgressInputStream(InputStream in, LongConsumer onBytes) {
+  public ProgressInputStream(InputStream in, LongConsumer onProgress) {
     this.in = in;
-    this.onBytes = onBytes;
-    onBytes.accept(0);
+    this.onProgress = onProgress;
+    onProgress.accept(0);
   }
 
   @Override
   public int read(byte[] buffer, int offset, int length) throws IOException {
     int count = in.read(buffer, offset, length);
     if (count > 0) {
-      readBytes += count;
-      onBytes.accept(readBytes);
+      bytesRead += count;
+      onProgress.accept(bytesRead);
     }
     return count;
   }

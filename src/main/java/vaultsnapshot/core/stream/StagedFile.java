@@ -47,7 +47,7 @@ public final class StagedFile extends OutputStream {
   private final FileChannel channel;
 
   /** How many bytes can be written before the free space is checked again. */
-  private long allowedBytes;
+  private long bytesUntilSpaceCheck;
 
   StagedFile(Path directory, LongSupplier freeSpace) throws IOException {
     this.directory = directory;
@@ -65,20 +65,21 @@ public final class StagedFile extends OutputStream {
     // people use in rescue systems.
     try {
       return new StagedFile(directory, directory.toFile()::getUsableSpace);
-    } catch (FileSystemException refused) {
+    } catch (FileSystemException failure) {
       String reason =
-          switch (refused) {
+          switch (failure) {
             case NoSuchFileException _ -> "The directory doesn't exist";
             case AccessDeniedException _ -> "Permission denied";
             default ->
                 Objects.requireNonNullElse(
-                    refused.getReason(), "The operating system rejected the write");
+                    failure.getReason(), "The operating system rejected the write");
           };
-      throw notWritable(directory, reason, refused);
+      throw notWritableError(directory, reason, failure);
     }
   }
 
-  private static ExplainedException notWritable(Path directory, String reason, IOException cause) {
+  private static ExplainedException notWritableError(
+      Path directory, String reason, IOException cause) {
     return new ExplainedException(
         "Can't write a temporary file in %s: %s. Set TMPDIR to another directory"
             .formatted(directory, reason),
@@ -86,8 +87,8 @@ public final class StagedFile extends OutputStream {
   }
 
   @Override
-  public void write(int single) throws IOException {
-    write(new byte[] {(byte) single}, 0, 1);
+  public void write(int singleByte) throws IOException {
+    write(new byte[] {(byte) singleByte}, 0, 1);
   }
 
   /**
@@ -97,10 +98,10 @@ public final class StagedFile extends OutputStream {
    */
   @Override
   public void write(byte[] bytes, int offset, int length) throws IOException {
-    if (length > allowedBytes) {
+    if (length > bytesUntilSpaceCheck) {
       requireSpace(length);
     }
-    allowedBytes -= length;
+    bytesUntilSpaceCheck -= length;
     ByteBuffer source = ByteBuffer.wrap(bytes, offset, length);
     try {
       while (source.hasRemaining()) {
@@ -108,8 +109,8 @@ public final class StagedFile extends OutputStream {
       }
     } catch (ClosedChannelException interrupted) {
       throw interrupted;
-    } catch (IOException refused) {
-      throw notWritable(directory, Failures.message(refused), refused);
+    } catch (IOException failure) {
+      throw notWritableError(directory, Failures.message(failure), failure);
     }
   }
 
@@ -120,14 +121,15 @@ public final class StagedFile extends OutputStream {
    * @throws ExplainedException if the directory has too little free space
    */
   public void requireSpace(long bytes) throws IOException {
-    long needed = bytes + RESERVE_BYTES;
-    long usable = freeSpace.getAsLong();
-    if (usable < needed) {
+    long neededBytes = bytes + RESERVE_BYTES;
+    long usableBytes = freeSpace.getAsLong();
+    if (usableBytes < neededBytes) {
       throw new ExplainedException(
           "%s is too small for the snapshot: it has %s free, and needs at least %s more. Set TMPDIR to another directory. When taking a backup, you can set STAGING=stream instead (stack parameter Staging), which needs no disk space"
-              .formatted(directory, Amounts.size(usable), Amounts.size(needed - usable)));
+              .formatted(
+                  directory, Amounts.size(usableBytes), Amounts.size(neededBytes - usableBytes)));
     }
-    allowedBytes = Math.min(usable - RESERVE_BYTES, MAX_UNCHECKED_BYTES);
+    bytesUntilSpaceCheck = Math.min(usableBytes - RESERVE_BYTES, MAX_UNCHECKED_BYTES);
   }
 
   /** Truncates the file, so that it can be written again from the start. */

@@ -29,8 +29,8 @@ public final class BoundedCall {
    */
   public static <T> T run(Callable<T> call, Instant deadline, Runnable abort)
       throws IOException, InterruptedException {
-    Duration left = Duration.between(Instant.now(), deadline);
-    if (!left.isPositive()) {
+    Duration remainingTime = Duration.between(Instant.now(), deadline);
+    if (!remainingTime.isPositive()) {
       throw new TimedOut();
     }
     FutureTask<T> task = new FutureTask<>(call);
@@ -38,17 +38,17 @@ public final class BoundedCall {
     // blocking. On a single core, a virtual thread that does so would starve the other virtual
     // threads, such as those that upload to S3.
     Thread thread = Thread.ofPlatform().daemon().name("bounded-call").start(task);
-    boolean ended = false;
+    boolean hasEnded = false;
     try {
-      ended = thread.join(left);
+      hasEnded = thread.join(remainingTime);
     } finally {
-      if (!ended) {
+      if (!hasEnded) {
         abort.run();
         thread.interrupt();
         thread.join(MAX_ABORT_TIME);
       }
     }
-    if (!ended) {
+    if (!hasEnded) {
       throw new TimedOut();
     }
     return Task.await(task);

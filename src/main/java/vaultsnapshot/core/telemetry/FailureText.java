@@ -22,11 +22,11 @@ final class FailureText {
    * Formats an exception, its causes and their suppressed exceptions as one line. Omits each
    * exception whose message already appears in the line.
    */
-  static String chain(Throwable failure) {
+  static String formatCauseChain(Throwable failure) {
     StringBuilder text = new StringBuilder();
-    for (Throwable link : Failures.chain(failure)) {
-      appendIfNew(text, text.isEmpty() ? "%s" : "; caused by %s", link);
-      for (Throwable suppressed : link.getSuppressed()) {
+    for (Throwable cause : Failures.causeChain(failure)) {
+      appendIfNew(text, text.isEmpty() ? "%s" : "; caused by %s", cause);
+      for (Throwable suppressed : cause.getSuppressed()) {
         appendIfNew(text, " (also %s)", suppressed);
       }
     }
@@ -34,7 +34,7 @@ final class FailureText {
   }
 
   /** Returns the stack trace, shortened if it is too long for a log event. */
-  static String stack(Throwable failure) {
+  static String formatStackTrace(Throwable failure) {
     StringWriter text = new StringWriter();
     failure.printStackTrace(new PrintWriter(text));
     return text.getBuffer().length() <= MAX_STACK_CHARACTERS

@@ -21,7 +21,7 @@ import vaultsnapshot.core.text.Printable;
  * @param isPlainText whether to write only warnings and errors, as plain sentences instead of JSON
  */
 public record Log(
-    PrintStream out, InstantSource clock, List<LogField> context, boolean isPlainText) {
+    PrintStream out, InstantSource clock, List<LogField> contextFields, boolean isPlainText) {
   enum Level {
     INFO,
     WARN,
@@ -29,7 +29,7 @@ public record Log(
   }
 
   /** The timestamp format of Lambda's own log lines. */
-  private static final DateTimeFormatter MILLISECONDS =
+  private static final DateTimeFormatter TIMESTAMP_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
 
   /** Returns a log that writes to {@code out} and never closes it. */
@@ -43,9 +43,9 @@ public record Log(
   }
 
   /** Returns a log that adds these fields to every line. */
-  public Log with(LogField... fields) {
+  public Log withFields(LogField... fields) {
     return new Log(
-        out, clock, Stream.concat(context.stream(), Stream.of(fields)).toList(), isPlainText);
+        out, clock, Stream.concat(contextFields.stream(), Stream.of(fields)).toList(), isPlainText);
   }
 
   /** Logs an event of normal operation. */
@@ -72,9 +72,9 @@ public record Log(
   }
 
   /** Logs a failure that may be a bug, with its stack trace. */
-  public void unexpected(String message, Throwable failure, LogField... fields) {
+  public void errorWithStackTrace(String message, Throwable failure, LogField... fields) {
     JsonObject line = failureLine(Level.ERROR, message, failure, fields);
-    line.addProperty("stack", FailureText.stack(failure));
+    line.addProperty("stack", FailureText.formatStackTrace(failure));
     write(line);
   }
 
@@ -84,27 +84,28 @@ public record Log(
    */
   public void errorIfBug(String message, Exception failure) {
     if (!(failure instanceof IOException)) {
-      unexpected(message, failure);
+      errorWithStackTrace(message, failure);
     }
   }
 
   private JsonObject failureLine(
       Level level, String message, Throwable failure, LogField... fields) {
     JsonObject line = line(level, message, fields);
-    line.addProperty("error", isPlainText ? Failures.message(failure) : FailureText.chain(failure));
+    line.addProperty(
+        "error", isPlainText ? Failures.message(failure) : FailureText.formatCauseChain(failure));
     return line;
   }
 
   private JsonObject line(Level level, String message, LogField... fields) {
-    JsonObject line = emptyLine(level);
+    JsonObject line = baseLine(level);
     line.addProperty("message", message);
-    Stream.concat(context.stream(), Stream.of(fields))
+    Stream.concat(contextFields.stream(), Stream.of(fields))
         .forEach(field -> line.add(field.name(), field.value()));
     return line;
   }
 
-  JsonObject emptyLine(Level level) {
-    return Json.of("timestamp", MILLISECONDS.format(clock.instant()), "level", level.name());
+  JsonObject baseLine(Level level) {
+    return Json.of("timestamp", TIMESTAMP_FORMAT.format(clock.instant()), "level", level.name());
   }
 
   /**
@@ -115,12 +116,12 @@ public record Log(
     if (isPlainText && Json.text(line, "level").orElse("").equals(Level.INFO.name())) {
       return;
     }
-    String text = isPlainText ? sentence(line) : line.toString();
+    String text = isPlainText ? toWarningSentence(line) : line.toString();
     out.writeBytes((Printable.escapeLine(text) + "\n").getBytes(StandardCharsets.UTF_8));
     out.flush();
   }
 
-  private static String sentence(JsonObject line) {
+  private static String toWarningSentence(JsonObject line) {
     return Stream.of(
             line.has(LogField.EXPLANATION) ? LogField.EXPLANATION : "message",
             "error",

@@ -13,9 +13,9 @@ public record Metrics(Log log, String cluster) {
   public static final String NAMESPACE = "VaultSnapshot";
 
   /** The name of the metrics' only CloudWatch dimension, whose value is the cluster's name. */
-  public static final String CLUSTER = "Cluster";
+  public static final String CLUSTER_DIMENSION = "Cluster";
 
-  public static final String AGE = "NewestAgeSeconds";
+  public static final String NEWEST_AGE_SECONDS = "NewestAgeSeconds";
   public static final String AUDIT_PROBLEMS = "AuditProblems";
 
   /**
@@ -25,36 +25,36 @@ public record Metrics(Log log, String cluster) {
    *     snapshot
    * @param sizeDropPercent how much smaller the snapshot is than the previous one, if that is known
    */
-  public void writeStored(boolean clusterChanged, Optional<Long> sizeDropPercent) {
+  public void writeBackupStored(boolean clusterChanged, Optional<Long> sizeDropPercent) {
     write(Json.of("ClusterChanged", clusterChanged ? 1 : 0, "SizeDropPercent", sizeDropPercent));
   }
 
   /** Writes the age of the newest scheduled snapshot. */
-  public void writeAge(long seconds) {
-    write(Json.of(AGE, seconds));
+  public void writeNewestAge(long seconds) {
+    write(Json.of(NEWEST_AGE_SECONDS, seconds));
   }
 
   /**
    * Writes how many problems a backup audit found.
    *
-   * @param newProblems how many of these problems the previous audit didn't report
+   * @param newProblemCount how many of these problems the previous audit didn't report
    */
-  public void writeAudit(long problems, long newProblems) {
-    write(Json.of(AUDIT_PROBLEMS, problems, "NewAuditProblems", newProblems));
+  public void writeAuditProblems(long problemCount, long newProblemCount) {
+    write(Json.of(AUDIT_PROBLEMS, problemCount, "NewAuditProblems", newProblemCount));
   }
 
   private void write(JsonObject values) {
     JsonObject metrics =
         Json.of(
             "Namespace", NAMESPACE,
-            "Dimensions", List.of(List.of(CLUSTER)),
+            "Dimensions", List.of(List.of(CLUSTER_DIMENSION)),
             "Metrics", values.keySet().stream().map(name -> Json.of("Name", name)).toList());
     // Metrics are INFO lines, so the function's log level must include INFO. Otherwise Lambda drops
     // the lines, and the metrics with them.
-    JsonObject line = log.emptyLine(Log.Level.INFO);
+    JsonObject line = log.baseLine(Log.Level.INFO);
     line.add(
         "_aws", Json.of("Timestamp", log.clock().millis(), "CloudWatchMetrics", List.of(metrics)));
-    line.addProperty(CLUSTER, cluster);
+    line.addProperty(CLUSTER_DIMENSION, cluster);
     line.asMap().putAll(values.asMap());
     log.write(line);
   }

@@ -38,10 +38,11 @@ public final class Json {
    */
   public static final int MAX_DEPTH = 1_000;
 
-  private static final Gson STRICT = new GsonBuilder().setStrictness(Strictness.STRICT).create();
+  private static final Gson STRICT_PARSER =
+      new GsonBuilder().setStrictness(Strictness.STRICT).create();
 
   /** The parser for JSON that a person wrote. It allows unescaped line breaks in strings. */
-  private static final Gson HAND_WRITTEN =
+  private static final Gson HAND_WRITTEN_PARSER =
       new GsonBuilder().setStrictness(Strictness.LEGACY_STRICT).create();
 
   /**
@@ -49,7 +50,7 @@ public final class Json {
    * reads numbers of at most 1,024 characters, but the key of an RSA-4096 CA is a number with 1,233
    * digits.
    */
-  private static final int LONG_NUMBER = 1_000;
+  private static final int LONG_NUMBER_LENGTH = 1_000;
 
   private static final Pattern STRING_OR_NUMBER =
       Pattern.compile(
@@ -60,7 +61,7 @@ public final class Json {
 
   private Json() {}
 
-  public static Map<String, Object> map(String json) {
+  public static Map<String, Object> parseMap(String json) {
     return GSON.fromJson(json, new TypeToken<Map<String, Object>>() {});
   }
 
@@ -73,19 +74,19 @@ public final class Json {
     JsonObject object = new JsonObject();
     for (int i = 0; i < namesAndValues.length; i += 2) {
       if (!Optional.empty().equals(namesAndValues[i + 1])) {
-        object.add((String) namesAndValues[i], element(namesAndValues[i + 1]));
+        object.add((String) namesAndValues[i], toElement(namesAndValues[i + 1]));
       }
     }
     return object;
   }
 
-  private static JsonElement element(Object value) {
+  private static JsonElement toElement(Object value) {
     return switch (value) {
       case JsonElement json -> json;
-      case Optional<?> present -> element(present.orElseThrow());
+      case Optional<?> optional -> toElement(optional.orElseThrow());
       case List<?> list ->
           list.stream()
-              .map(Json::element)
+              .map(Json::toElement)
               .collect(JsonArray::new, JsonArray::add, JsonArray::addAll);
       case String _, Number _, Boolean _ -> GSON.toJsonTree(value);
       case null -> JsonNull.INSTANCE;
@@ -98,38 +99,43 @@ public final class Json {
    * top-level key, continues after the object, or is nested deeper than {@link #MAX_DEPTH} levels.
    */
   public static Optional<JsonObject> parseObject(String text) {
-    return parseObject(text, STRICT).or(() -> objectWithLongNumbers(text));
+    return parseObject(text, STRICT_PARSER).or(() -> parseWithLongNumbers(text));
   }
 
   /**
    * Parses JSON with numbers that are too long for Gson, by substituting placeholder strings and
    * restoring the numbers afterwards.
    */
-  private static Optional<JsonObject> objectWithLongNumbers(String text) {
-    String mark = UUID.randomUUID().toString();
+  private static Optional<JsonObject> parseWithLongNumbers(String text) {
+    String placeholderPrefix = UUID.randomUUID().toString();
     Map<String, JsonPrimitive> numbers = new HashMap<>();
-    String shorter =
+    String textWithPlaceholders =
         STRING_OR_NUMBER
             .matcher(text)
-            .replaceAll(found -> {
-              String token = found.group();
-              if (token.startsWith("\"") || token.length() < LONG_NUMBER) {
+            .replaceAll(match -> {
+              String token = match.group();
+              if (token.startsWith("\"") || token.length() < LONG_NUMBER_LENGTH) {
                 return Matcher.quoteReplacement(token);
               }
-              String name = mark + numbers.size();
+              String name = placeholderPrefix + numbers.size();
               numbers.put(name, new JsonPrimitive(new BigDecimal(token)));
               return "\"" + name + "\"";
             });
     return numbers.isEmpty()
         ? Optional.empty()
-        : parseObject(shorter, STRICT).map(object -> replace(object, numbers).getAsJsonObject());
+        : parseObject(textWithPlaceholders, STRICT_PARSER)
+            .map(object -> restoreLongNumbers(object, numbers).getAsJsonObject());
   }
 
-  private static JsonElement replace(JsonElement element, Map<String, JsonPrimitive> numbers) {
+  private static JsonElement restoreLongNumbers(
+      JsonElement element, Map<String, JsonPrimitive> numbers) {
     switch (element) {
       case JsonObject object ->
-          object.entrySet().forEach(member -> member.setValue(replace(member.getValue(), numbers)));
-      case JsonArray array -> array.asList().replaceAll(member -> replace(member, numbers));
+          object
+              .entrySet()
+              .forEach(member -> member.setValue(restoreLongNumbers(member.getValue(), numbers)));
+      case JsonArray array ->
+          array.asList().replaceAll(member -> restoreLongNumbers(member, numbers));
       case JsonPrimitive value when value.isString() -> {
         return numbers.getOrDefault(value.getAsString(), value);
       }
@@ -167,11 +173,11 @@ public final class Json {
    * object may be encoded a second time, as a JSON string.
    */
   public static Optional<JsonObject> parseHandWritten(String text) {
-    return parseObject(text, HAND_WRITTEN)
+    return parseObject(text, HAND_WRITTEN_PARSER)
         .or(() ->
-            parseObject("{\"text\":" + text + "}", HAND_WRITTEN)
+            parseObject("{\"text\":" + text + "}", HAND_WRITTEN_PARSER)
                 .flatMap(wrapper -> text(wrapper, "text"))
-                .flatMap(inner -> parseObject(inner, HAND_WRITTEN)));
+                .flatMap(innerJson -> parseObject(innerJson, HAND_WRITTEN_PARSER)));
   }
 
   private static Optional<JsonObject> parseObject(String text, Gson gson) {
@@ -217,7 +223,7 @@ public final class Json {
 
   /** Returns the object at {@code name}, or empty if there is none. */
   public static Optional<JsonObject> object(JsonObject object, String name) {
-    return object.get(name) instanceof JsonObject found ? Optional.of(found) : Optional.empty();
+    return object.get(name) instanceof JsonObject match ? Optional.of(match) : Optional.empty();
   }
 
   /** Returns the object at {@code name}, or a new empty object if there is none. */
@@ -230,22 +236,22 @@ public final class Json {
    * writes null for an empty array.
    */
   public static List<JsonObject> objects(JsonObject object, String name) {
-    return array(object, name, JsonObject.class).toList();
+    return arrayElements(object, name, JsonObject.class).toList();
   }
 
   /** Returns the strings in the array at {@code name}, or an empty list if there is no array. */
   public static List<String> texts(JsonObject object, String name) {
-    return array(object, name, JsonPrimitive.class).map(JsonElement::getAsString).toList();
+    return arrayElements(object, name, JsonPrimitive.class).map(JsonElement::getAsString).toList();
   }
 
-  private static <T> Stream<T> array(JsonObject object, String name, Class<T> type) {
-    List<JsonElement> all =
+  private static <T> Stream<T> arrayElements(JsonObject object, String name, Class<T> type) {
+    List<JsonElement> elements =
         object.get(name) instanceof JsonArray array ? array.asList() : List.of();
-    return all.stream().filter(type::isInstance).map(type::cast);
+    return elements.stream().filter(type::isInstance).map(type::cast);
   }
 
   private static Optional<JsonPrimitive> primitive(JsonObject object, String name) {
-    return object.get(name) instanceof JsonPrimitive found ? Optional.of(found) : Optional.empty();
+    return object.get(name) instanceof JsonPrimitive match ? Optional.of(match) : Optional.empty();
   }
 
   private static Optional<Long> toLong(JsonElement element) {

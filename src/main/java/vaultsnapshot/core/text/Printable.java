@@ -14,32 +14,34 @@ import java.util.stream.Collectors;
 public final class Printable {
   // The start of a character class for control characters, which the patterns below close. Its [^
   // -~] part only speeds up matching, by ruling out printable ASCII first.
-  private static final String CONTROL = "[[^ -~]&&[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]";
-  private static final Pattern IN_LINE = Pattern.compile(CONTROL + "]");
-  private static final Pattern IN_LINES = Pattern.compile(CONTROL + "&&[^\n\t]]");
+  private static final String CONTROL_CLASS_START = "[[^ -~]&&[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]";
+  private static final Pattern CONTROL_CHARACTER = Pattern.compile(CONTROL_CLASS_START + "]");
+  private static final Pattern CONTROL_EXCEPT_LF_AND_TAB =
+      Pattern.compile(CONTROL_CLASS_START + "&&[^\n\t]]");
 
-  private static final Pattern NOT_IN_QUOTES = Pattern.compile("'|" + IN_LINE.pattern());
-  private static final Pattern SHELL_WORD = Pattern.compile("[\\w@%+:,./-]+");
+  private static final Pattern QUOTE_OR_CONTROL =
+      Pattern.compile("'|" + CONTROL_CHARACTER.pattern());
+  private static final Pattern SAFE_SHELL_WORD = Pattern.compile("[\\w@%+:,./-]+");
 
   private Printable() {}
 
   /** Replaces line breaks and other control characters with JSON-style Unicode escapes. */
   public static String escapeLine(String text) {
-    return isPlain(text, false) ? text : escape(IN_LINE, text);
+    return isPrintableAscii(text, false) ? text : escape(CONTROL_CHARACTER, text);
   }
 
   /**
    * Replaces control characters with JSON-style Unicode escapes, but keeps line breaks and tabs.
    */
   public static String escapeKeepingLineBreaks(String text) {
-    return isPlain(text, true) ? text : escape(IN_LINES, text);
+    return isPrintableAscii(text, true) ? text : escape(CONTROL_EXCEPT_LF_AND_TAB, text);
   }
 
   /**
    * Returns whether the text is printable ASCII, and so needs no escaping. Most text is, and a loop
    * detects that much faster than a regular expression.
    */
-  private static boolean isPlain(String text, boolean mayHaveLineBreaks) {
+  private static boolean isPrintableAscii(String text, boolean mayHaveLineBreaks) {
     for (int i = 0; i < text.length(); i++) {
       char character = text.charAt(i);
       if ((character < ' ' || character > '~') && !(mayHaveLineBreaks && character == '\n')) {
@@ -58,26 +60,28 @@ public final class Printable {
    * into a shell that doesn't support {@code $'...'}.
    */
   public static String shellWord(String text) {
-    if (SHELL_WORD.matcher(text).matches()) {
+    if (SAFE_SHELL_WORD.matcher(text).matches()) {
       return text;
     }
-    return NOT_IN_QUOTES.matcher(text).find()
+    return QUOTE_OR_CONTROL.matcher(text).find()
         ? "$'"
-            + NOT_IN_QUOTES.matcher(text.replace("\\", "\\\\")).replaceAll(Printable::bytes)
+            + QUOTE_OR_CONTROL
+                .matcher(text.replace("\\", "\\\\"))
+                .replaceAll(Printable::toHexEscapes)
             + "'"
         : "'" + text + "'";
   }
 
-  private static String bytes(MatchResult found) {
-    byte[] bytes = found.group().getBytes(StandardCharsets.UTF_8);
+  private static String toHexEscapes(MatchResult match) {
+    byte[] bytes = match.group().getBytes(StandardCharsets.UTF_8);
     return HexFormat.of().withPrefix("\\\\x").formatHex(bytes);
   }
 
-  private static String escape(Pattern characters, String text) {
-    return characters
+  private static String escape(Pattern pattern, String text) {
+    return pattern
         .matcher(text)
-        .replaceAll(found ->
-            found
+        .replaceAll(match ->
+            match
                 .group()
                 .chars()
                 .mapToObj(character -> String.format(Locale.ROOT, "\\\\u%04x", character))

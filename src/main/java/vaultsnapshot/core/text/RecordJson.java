@@ -39,16 +39,16 @@ public final class RecordJson {
           .registerTypeAdapter(
               Duration.class, readWith((json, _, _) -> Duration.ofMillis(json.getAsLong())))
           .registerTypeHierarchyAdapter(
-              Enum.class, readWith((json, type, _) -> constant(json.getAsString(), type)))
+              Enum.class, readWith((json, type, _) -> parseEnumConstant(json.getAsString(), type)))
           .registerTypeHierarchyAdapter(
               Record.class,
-              readWith((json, type, _) -> record(json.getAsJsonObject(), (Class<?>) type)))
+              readWith((json, type, _) -> parseRecord(json.getAsJsonObject(), (Class<?>) type)))
           .create();
 
   private RecordJson() {}
 
-  private static <T> JsonSerializer<T> writeAs(Function<T, @Nullable Object> simpler) {
-    return (value, _, context) -> context.serialize(simpler.apply(value));
+  private static <T> JsonSerializer<T> writeAs(Function<T, @Nullable Object> toJsonValue) {
+    return (value, _, context) -> context.serialize(toJsonValue.apply(value));
   }
 
   /**
@@ -97,36 +97,40 @@ public final class RecordJson {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  private static Enum<?> constant(String label, Type type) {
+  private static Enum<?> parseEnumConstant(String constantName, Type type) {
     return Stream.of(((Class<?>) type).getEnumConstants())
         .map(Enum.class::cast)
-        .filter(constant -> jsonName(constant).equals(label))
+        .filter(constant -> jsonName(constant).equals(constantName))
         .findFirst()
-        .orElseThrow(() -> new JsonParseException("the value '" + label + "' is unknown"));
+        .orElseThrow(() -> new JsonParseException("the value '" + constantName + "' is unknown"));
   }
 
   /**
    * Creates a Java record from JSON through its canonical constructor. Gson's own adapter isn't
    * used, because it doesn't support {@link Optional}, and would read a missing field as null or 0.
    */
-  private static Object record(JsonObject json, Class<?> type) {
+  private static Object parseRecord(JsonObject json, Class<?> type) {
     List<RecordComponent> components = List.of(type.getRecordComponents());
     Class<?>[] types = components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new);
     try {
       Constructor<?> constructor = type.getDeclaredConstructor(types);
       constructor.setAccessible(true);
-      return constructor.newInstance(components.stream().map(each -> field(json, each)).toArray());
-    } catch (ReflectiveOperationException refused) {
-      throw new JsonParseException("a field has an invalid value", refused);
+      return constructor.newInstance(
+          components.stream()
+              .map(recordComponent -> parseComponent(json, recordComponent))
+              .toArray());
+    } catch (ReflectiveOperationException failure) {
+      throw new JsonParseException("a field has an invalid value", failure);
     }
   }
 
-  private static Object field(JsonObject json, RecordComponent component) {
-    SerializedName renamed = component.getAccessor().getAnnotation(SerializedName.class);
-    String name = renamed == null ? component.getName() : renamed.value();
+  private static Object parseComponent(JsonObject json, RecordComponent component) {
+    SerializedName nameAnnotation = component.getAccessor().getAnnotation(SerializedName.class);
+    String name = nameAnnotation == null ? component.getName() : nameAnnotation.value();
     if (component.getType() == Optional.class) {
-      Type content = ((ParameterizedType) component.getGenericType()).getActualTypeArguments()[0];
-      return Optional.ofNullable(GSON.fromJson(json.get(name), content));
+      Type elementType =
+          ((ParameterizedType) component.getGenericType()).getActualTypeArguments()[0];
+      return Optional.ofNullable(GSON.fromJson(json.get(name), elementType));
     }
     Object value = GSON.fromJson(json.get(name), component.getGenericType());
     if (value == null && component.getType() == List.class) {

@@ -19,14 +19,14 @@ public final class TextDecoder {
    * Matches text that starts with a UTF-8 or UTF-16 byte order mark that was wrongly decoded as
    * Windows-1252.
    */
-  private static final Pattern MISREAD_MARK =
+  private static final Pattern MISREAD_BOM =
       Pattern.compile("(\u00EF\u00BB\u00BF|\u00FF\u00FE|\u00FE\u00FF).*", Pattern.DOTALL);
 
   private TextDecoder() {}
 
   /** Decodes UTF-8 or UTF-16, and removes the byte order mark. */
   public static String decode(byte[] bytes) {
-    String text = new String(bytes, charset(bytes));
+    String text = new String(bytes, detectCharset(bytes));
     return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
   }
 
@@ -35,7 +35,8 @@ public final class TextDecoder {
    * replacement character U+FFFD wouldn't work, because valid text can contain it too.
    */
   public static boolean isValid(byte[] bytes) {
-    return Arrays.equals(new String(bytes, charset(bytes)).getBytes(charset(bytes)), bytes);
+    return Arrays.equals(
+        new String(bytes, detectCharset(bytes)).getBytes(detectCharset(bytes)), bytes);
   }
 
   /**
@@ -43,15 +44,15 @@ public final class TextDecoder {
    * Windows it decodes every file as Windows-1252.
    */
   public static String repair(String text) {
-    boolean misread = MISREAD_MARK.matcher(text).matches();
-    return decode(text.getBytes(misread ? Charset.forName("windows-1252") : UTF_8));
+    boolean isMisread = MISREAD_BOM.matcher(text).matches();
+    return decode(text.getBytes(isMisread ? Charset.forName("windows-1252") : UTF_8));
   }
 
   /**
    * Detects the encoding from the first two bytes. UTF-16 text starts with a byte order mark, or
    * with an ASCII character, one of whose two bytes is zero.
    */
-  private static Charset charset(byte[] bytes) {
+  private static Charset detectCharset(byte[] bytes) {
     if (bytes.length >= 2 && (bytes[0] == 0 || bytes[0] == (byte) 0xFE)) {
       return UTF_16BE;
     }

@@ -21,7 +21,7 @@ public record ElectionWait(InstantSource clock, Sleeper sleeper) {
       new ElectionWait(InstantSource.system(), Thread::sleep);
 
   /** The time after which a command starts no further search. */
-  public static final Duration COMMAND_LIMIT = Duration.ofSeconds(30);
+  public static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration COMMAND_DELAY = Duration.ofSeconds(1);
 
@@ -33,7 +33,7 @@ public record ElectionWait(InstantSource clock, Sleeper sleeper) {
           Duration.ofSeconds(8));
 
   /** Finds the active node. Retries every transient failure, because a backup runs unattended. */
-  public ActiveNode forBackup(VaultClient vault, Log log, Instant deadline)
+  public ActiveNode findActiveNodeForBackup(VaultClient vault, Log log, Instant deadline)
       throws IOException, InterruptedException {
     try {
       return new Retries(BACKUP_DELAYS, clock, sleeper, log, deadline)
@@ -50,12 +50,12 @@ public record ElectionWait(InstantSource clock, Sleeper sleeper) {
    *
    * @param onWait runs once, when the wait begins
    */
-  public <T> T forCommand(Task<T> search, Runnable onWait)
+  public <T> T searchForCommand(Task<T> search, Runnable onWait)
       throws IOException, InterruptedException {
-    Instant limit = clock.instant().plus(COMMAND_LIMIT);
+    Instant searchDeadline = clock.instant().plus(COMMAND_TIMEOUT);
     try {
       return search.run();
-    } catch (VaultException.NoLeader election) {
+    } catch (VaultException.NoLeader noLeader) {
       onWait.run();
     }
     while (true) {
@@ -63,7 +63,7 @@ public record ElectionWait(InstantSource clock, Sleeper sleeper) {
       try {
         return search.run();
       } catch (VaultException failure) {
-        if (!failure.canRetry() || !clock.instant().isBefore(limit)) {
+        if (!failure.canRetry() || !clock.instant().isBefore(searchDeadline)) {
           throw failure;
         }
       }

@@ -20,7 +20,7 @@ public final class Retries {
    * The delays between requests for a snapshot. Each request can make Vault read its whole
    * database, so a run sends at most four.
    */
-  public static final List<Duration> FOR_SNAPSHOTS =
+  public static final List<Duration> SNAPSHOT_DELAYS =
       List.of(Duration.ofSeconds(5), Duration.ofSeconds(15), Duration.ofSeconds(45));
 
   private final List<Duration> delays;
@@ -47,42 +47,43 @@ public final class Retries {
 
   /** Runs {@code task} until it succeeds, fails permanently, or no attempt or time is left. */
   public <T> T run(Task<T> task) throws IOException, InterruptedException {
-    for (Duration pauseLength : delays) {
-      Instant start = clock.instant();
+    for (Duration baseDelay : delays) {
+      Instant attemptStart = clock.instant();
       try {
         return task.run();
       } catch (ExplainedException failure) {
-        Duration wait = waitAfter(failure, pauseLength);
-        if (!failure.canRetry() || !hasTimeForAnother(start, wait)) {
+        Duration delay = delayAfter(failure, baseDelay);
+        if (!failure.canRetry() || !hasTimeForRetry(attemptStart, delay)) {
           throw failure;
         }
         log.warn(
             "Attempt failed, retrying",
             failure,
             field("attempt", attempts),
-            field("pauseMs", wait.toMillis()));
+            field("pauseMs", delay.toMillis()));
         attempts++;
-        sleeper.sleep(wait);
+        sleeper.sleep(delay);
       }
     }
     return task.run();
   }
 
   /**
-   * Returns the delay before the next attempt: {@code pauseLength} with jitter, or Vault's
+   * Returns the delay before the next attempt: {@code baseDelay} with jitter, or Vault's
    * Retry-After if that is longer.
    */
-  private static Duration waitAfter(Exception failure, Duration pauseLength) {
+  private static Duration delayAfter(Exception failure, Duration baseDelay) {
     // Add jitter, so that Lambda functions that failed at the same time don't all retry together.
     long percent = ThreadLocalRandom.current().nextLong(75, 126);
-    Duration withJitter = pauseLength.multipliedBy(percent).dividedBy(100);
-    Duration requested = failure instanceof VaultException busy ? busy.retryAfter() : Duration.ZERO;
-    return requested.compareTo(withJitter) > 0 ? requested : withJitter;
+    Duration jitteredDelay = baseDelay.multipliedBy(percent).dividedBy(100);
+    Duration retryAfter =
+        failure instanceof VaultException vaultFailure ? vaultFailure.retryAfter() : Duration.ZERO;
+    return retryAfter.compareTo(jitteredDelay) > 0 ? retryAfter : jitteredDelay;
   }
 
   /** Returns whether an attempt as long as the last one would end before the deadline. */
-  private boolean hasTimeForAnother(Instant start, Duration wait) {
+  private boolean hasTimeForRetry(Instant attemptStart, Duration delay) {
     Instant now = clock.instant();
-    return now.plus(wait).plus(Duration.between(start, now)).isBefore(deadline);
+    return now.plus(delay).plus(Duration.between(attemptStart, now)).isBefore(deadline);
   }
 }

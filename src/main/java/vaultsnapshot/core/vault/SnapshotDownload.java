@@ -22,7 +22,7 @@ public final class SnapshotDownload extends BulkReadInputStream {
   private final OpenResponse response;
   private final InputStream in;
   private final Duration stallTimeout;
-  private long bytes;
+  private long bytesRead;
 
   /**
    * Starts reading a snapshot from a response. Throws if the response is an error or isn't a gzip
@@ -30,13 +30,13 @@ public final class SnapshotDownload extends BulkReadInputStream {
    */
   SnapshotDownload(OpenResponse response, Duration stallTimeout) throws IOException {
     if (response.status() != 200) {
-      throw response.read().toException();
+      throw response.readAndClose().toException();
     }
-    String type = response.header("Content-Type").orElse("");
-    if (type.contains("html")) {
+    String contentType = response.header("Content-Type").orElse("");
+    if (contentType.contains("html")) {
       throw response.notFromVaultError("a web page");
     }
-    if (!type.contains("gzip")) {
+    if (!contentType.contains("gzip")) {
       throw VaultOperation.SNAPSHOT.missingContentError(
           response.address(), "snapshot (application/gzip)");
     }
@@ -66,25 +66,25 @@ public final class SnapshotDownload extends BulkReadInputStream {
   @Override
   public int read(byte[] buffer, int offset, int length) throws IOException {
     try {
-      int read = in.read(buffer, offset, length);
-      bytes += Math.max(0, read);
-      return read;
+      int count = in.read(buffer, offset, length);
+      bytesRead += Math.max(0, count);
+      return count;
     } catch (SocketTimeoutException stalled) {
-      throw failure(
+      throw downloadStoppedError(
           "no data for " + stallTimeout.toSeconds() + " s. Check the load on the node", stalled);
-    } catch (IOException broken) {
-      IOException safe = ConnectionErrorMapper.withoutContent(broken);
-      throw failure(
+    } catch (IOException failure) {
+      IOException redactedFailure = ConnectionErrorMapper.withoutResponseData(failure);
+      throw downloadStoppedError(
           "%s. Check the node's log, http_write_timeout in the listener's configuration, and the timeouts of load balancers and firewalls"
-              .formatted(safe.getMessage()),
-          safe);
+              .formatted(redactedFailure.getMessage()),
+          redactedFailure);
     }
   }
 
-  private VaultException failure(String why, IOException cause) {
+  private VaultException downloadStoppedError(String reason, IOException cause) {
     return VaultException.connectionFailed(
         "%sthe download stopped after %s bytes: %s"
-            .formatted(VaultOperation.SNAPSHOT.errorPrefix(response.address()), bytes, why),
+            .formatted(VaultOperation.SNAPSHOT.errorPrefix(response.address()), bytesRead, reason),
         cause);
   }
 }

@@ -47,7 +47,7 @@ public final class VaultClient implements AutoCloseable {
    * request separately. If it picks one of three nodes at random, this many detect it with 99.9%
    * probability.
    */
-  private static final int PROBES_OF_BALANCER = 7;
+  private static final int BALANCER_PROBE_COUNT = 7;
 
   private final RequestSender sender;
   private final Function<Login.Aws, JsonObject> awsSigner;
@@ -140,14 +140,15 @@ public final class VaultClient implements AutoCloseable {
   }
 
   /**
-   * Finds the active node, asking the addresses in {@code others} as well as the configured
-   * addresses. Untrusted addresses in {@code others} are skipped.
+   * Finds the active node, asking the addresses in {@code extraAddresses} as well as the configured
+   * addresses. Untrusted addresses in {@code extraAddresses} are skipped.
    */
-  public ActiveNode findActiveNode(List<URI> others) throws VaultException, InterruptedException {
+  public ActiveNode findActiveNode(List<URI> extraAddresses)
+      throws VaultException, InterruptedException {
     sender.transport().closeIdleConnections();
     Set<URI> addresses = new LinkedHashSet<>(addresses());
-    others.stream().filter(this::isTrusted).forEach(addresses::add);
-    return new ClusterDiscovery(List.copyOf(addresses), sender).find();
+    extraAddresses.stream().filter(this::isTrusted).forEach(addresses::add);
+    return new ClusterDiscovery(List.copyOf(addresses), sender).findActiveNode();
   }
 
   /**
@@ -157,7 +158,7 @@ public final class VaultClient implements AutoCloseable {
    */
   public ActiveNode findActiveNodeOrDiagnose() throws VaultException, InterruptedException {
     sender.transport().closeIdleConnections();
-    return new ClusterDiscovery(addresses(), sender).findOrDiagnose();
+    return new ClusterDiscovery(addresses(), sender).findActiveNodeOrDiagnose();
   }
 
   /** Chooses the configured address for data reads and writes. Sends no token. */
@@ -193,13 +194,13 @@ public final class VaultClient implements AutoCloseable {
   public boolean isBalancedPerRequest(ActiveNode node) throws VaultException, InterruptedException {
     requireStillActive(node);
     try {
-      for (int i = 0; i < PROBES_OF_BALANCER; i++) {
+      for (int i = 0; i < BALANCER_PROBE_COUNT; i++) {
         if (!new NodeStatusReader(sender).readLeaderStatus(node.address()).isLeader()) {
           return true;
         }
       }
       return false;
-    } catch (VaultException.CannotServe otherNode) {
+    } catch (VaultException.CannotServe reachedOtherNode) {
       // A sealed, uninitialized or removed node responded, so this request reached another node
       // than the active one. Don't retry: that would hide a load balancer that routes each request
       // separately, and a pause could then lose writes.
@@ -209,16 +210,16 @@ public final class VaultClient implements AutoCloseable {
 
   /** Returns whether the address {@code node} is trusted to receive tokens and passwords. */
   public boolean isTrusted(URI node) {
-    return sender.trustedHosts().contains(node);
+    return sender.trustedHosts().isTrusted(node);
   }
 
   /**
-   * Returns the address at which to reach a node that advertises the address {@code reported}. The
-   * two differ only if the node advertises a configured gateway without its path prefix. The result
-   * is then the gateway's first configured address.
+   * Returns the address at which to reach a node that advertises the address {@code
+   * reportedAddress}. The two differ only if the node advertises a configured gateway without its
+   * path prefix. The result is then the gateway's first configured address.
    */
-  public URI reachableAddressOf(URI reported) {
-    return sender.trustedHosts().addressesFor(reported).getFirst();
+  public URI reachableAddressOf(URI reportedAddress) {
+    return sender.trustedHosts().addressesFor(reportedAddress).getFirst();
   }
 
   /** Returns whether the server's binary includes the web UI at {@code /ui}. */

@@ -25,8 +25,8 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
   }
 
   /** Returns the same session with a deadline that is this long from now. */
-  public VaultSession withTimeout(Duration limit) {
-    return withDeadline(Instant.now().plus(limit));
+  public VaultSession withTimeout(Duration timeout) {
+    return withDeadline(Instant.now().plus(timeout));
   }
 
   public VaultSession withRateLimitWait(RateLimitWait wait) {
@@ -34,11 +34,11 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
   }
 
   /**
-   * Returns a copy of this session that sends its requests to {@code active}, for use after the
+   * Returns a copy of this session that sends its requests to {@code activeNode}, for use after the
    * active node has changed.
    */
-  public VaultSession withActiveNode(ActiveNode active) {
-    return new VaultSession(vault, active, token);
+  public VaultSession withActiveNode(ActiveNode activeNode) {
+    return new VaultSession(vault, activeNode, token);
   }
 
   /**
@@ -48,11 +48,12 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
   public List<String> readCapabilities(String path) throws VaultException, InterruptedException {
     VaultRequest request =
         request(VaultOperation.CAPABILITIES).withBody(Json.of("paths", List.of(path)));
-    List<String> names = Json.texts(vault.sender().sendForJson(node.address(), request), path);
-    if (names.isEmpty()) {
+    List<String> capabilities =
+        Json.texts(vault.sender().sendForJson(node.address(), request), path);
+    if (capabilities.isEmpty()) {
       throw VaultOperation.CAPABILITIES.missingContentError(node.address(), "list for " + path);
     }
-    return names;
+    return capabilities;
   }
 
   /** Returns whether the token has a capability, such as {@code update}, on this path. */
@@ -67,11 +68,12 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
    *
    * @return the download, which you must close
    */
-  public SnapshotDownload download() throws VaultException, InterruptedException {
+  public SnapshotDownload startDownload() throws VaultException, InterruptedException {
     VaultRequest request = request(VaultOperation.SNAPSHOT);
     RequestSender sender = vault.sender();
-    Duration stall = sender.settings().timeouts().stall();
-    return sender.send(node.address(), request, open -> new SnapshotDownload(open, stall));
+    Duration stallTimeout = sender.settings().timeouts().stall();
+    return sender.send(
+        node.address(), request, response -> new SnapshotDownload(response, stallTimeout));
   }
 
   /**
@@ -79,7 +81,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
    * one use.
    */
   public TokenStatus lookUpToken() throws VaultException, InterruptedException {
-    return TokenStatus.read(send(VaultOperation.LOOK_UP_TOKEN).requireData());
+    return TokenStatus.fromJson(send(VaultOperation.LOOK_UP_TOKEN).requireData());
   }
 
   /**
@@ -91,7 +93,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     boolean wasInterrupted = Thread.interrupted();
     try {
       return switch (token.kind()) {
-        case GIVEN, STORED -> renew();
+        case GIVEN, STORED -> renewIfNeeded();
         case BATCH ->
             new SessionEndResult.NotNeeded(
                 "Vault can't revoke batch tokens; they expire on their own, so no action is needed.");
@@ -104,14 +106,14 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     }
   }
 
-  private SessionEndResult renew() throws InterruptedException {
+  private SessionEndResult renewIfNeeded() throws InterruptedException {
     try {
       TokenStatus status = lookUpToken();
       if (status.hasUseLimit() || !status.expires()) {
         return new SessionEndResult.NotNeeded(
             "The token comes from the Secrets Manager secret. Every backup reuses the token, so the function doesn't revoke it.");
       }
-    } catch (VaultException unknown) {
+    } catch (VaultException lookupFailure) {
       // Try the renewal anyway, because the token's policy may allow renew-self but not
       // lookup-self.
     }
@@ -130,15 +132,15 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
    */
   private SessionEndResult revoke() throws InterruptedException {
     Instant now = Instant.now();
-    Duration half = Duration.between(now, vault.sender().deadline()).dividedBy(2);
-    SessionEndResult result = withDeadline(now.plus(half)).revokeAtNode();
+    Duration halfRemaining = Duration.between(now, vault.sender().deadline()).dividedBy(2);
+    SessionEndResult result = withDeadline(now.plus(halfRemaining)).revokeAtNode();
     if (result instanceof SessionEndResult.Failed) {
       try {
-        ActiveNode active = vault.findActiveNode();
-        return active.clusterId().equals(node.clusterId())
-            ? withActiveNode(active).revokeAtNode()
+        ActiveNode activeNode = vault.findActiveNode();
+        return activeNode.clusterId().equals(node.clusterId())
+            ? withActiveNode(activeNode).revokeAtNode()
             : result;
-      } catch (VaultException notFound) {
+      } catch (VaultException noActiveNode) {
         // No active node was found. Report the first attempt's result, which says why the
         // revocation failed.
       }

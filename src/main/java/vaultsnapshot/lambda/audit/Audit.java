@@ -29,7 +29,7 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
 import vaultsnapshot.lambda.audit.AuditRecord.Loss;
-import vaultsnapshot.lambda.audit.ReadBack.TrackedSnapshot;
+import vaultsnapshot.lambda.audit.ReadBackCheck.TrackedSnapshot;
 import vaultsnapshot.lambda.check.BucketCheck;
 import vaultsnapshot.lambda.check.SetupReport;
 
@@ -50,28 +50,28 @@ public final class Audit {
    * How long before the deadline the audit stops reading snapshots, so that it has time to store
    * its record.
    */
-  private static final Duration RESERVE = Duration.ofSeconds(10);
+  private static final Duration TIME_TO_STORE_RECORD = Duration.ofSeconds(10);
 
-  private static final String REPLICATION = "replica";
+  private static final String REPLICATION_SUBJECT = "replica";
 
   private final Log log;
   private final InstantSource clock;
   private final SnapshotCatalog catalog;
   private final StorageSettings settings;
-  private final Optional<String> replica;
+  private final Optional<String> replicaArn;
 
   private final ProblemList problems;
-  private Optional<AuditRecord> previous = Optional.empty();
+  private Optional<AuditRecord> previousRecord = Optional.empty();
   private Optional<ReplicationStatus> replication = Optional.empty();
 
   /**
    * Creates an audit, to be run once. It ends by the catalog's deadline.
    *
-   * @param replica the ARN of the bucket to which S3 should replicate the snapshots; empty without
-   *     replication
+   * @param replicaArn the ARN of the bucket to which S3 should replicate the snapshots; empty
+   *     without replication
    */
-  public Audit(SnapshotCatalog catalog, Optional<String> replica, Log log, InstantSource clock) {
-    this.replica = replica;
+  public Audit(SnapshotCatalog catalog, Optional<String> replicaArn, Log log, InstantSource clock) {
+    this.replicaArn = replicaArn;
     this.catalog = catalog;
     this.log = log;
     this.clock = clock;
@@ -86,13 +86,16 @@ public final class Audit {
    * @throws IOException if the bucket couldn't be listed
    */
   public SnapshotAge readAge() throws IOException, InterruptedException {
-    Optional<SnapshotName> newest =
-        catalog.readListing().scheduledOrElseAll().stream().map(ListedSnapshot::name).findFirst();
+    Optional<SnapshotName> newestName =
+        catalog.readListing().scheduledOrElseManual().stream()
+            .map(ListedSnapshot::name)
+            .findFirst();
     return new SnapshotAge(
         settings.cluster(),
-        newest.isPresent()
+        newestName.isPresent()
             ? Optional.of(
-                new SnapshotAge.Newest(newest.get().key(), catalog.readTakenAt(newest.get())))
+                new SnapshotAge.Newest(
+                    newestName.get().key(), catalog.readTakenAt(newestName.get())))
             : Optional.empty(),
         now());
   }
@@ -114,18 +117,21 @@ public final class Audit {
     return run(false);
   }
 
-  private AuditReport run(boolean storeRecord) throws IOException, InterruptedException {
+  private AuditReport run(boolean storesRecord) throws IOException, InterruptedException {
     SnapshotListing listing = catalog.readListing();
     AuditRecords records = new AuditRecords(catalog, listing);
-    AuditRecords.EarlierAudits history = records.read(now(), problems);
-    previous = history.previous();
-    previous.ifPresent(problems::markAsKnown);
+    AuditRecords.EarlierAudits earlierAudits = records.read(now(), problems);
+    previousRecord = earlierAudits.previousRecord();
+    previousRecord.ifPresent(problems::markAsKnown);
 
-    ReadBack readBack =
-        new ReadBack(catalog.withDeadline(catalog.bucket().deadline().minus(RESERVE)), log, clock);
-    AuditRecord record = runChecks(listing, history, readBack);
+    ReadBackCheck readBack =
+        new ReadBackCheck(
+            catalog.withDeadline(catalog.bucket().deadline().minus(TIME_TO_STORE_RECORD)),
+            log,
+            clock);
+    AuditRecord record = runChecks(listing, earlierAudits, readBack);
 
-    if (storeRecord && history.mayStoreRecord()) {
+    if (storesRecord && earlierAudits.mayStoreRecord()) {
       problems.tryCheck(records.prefix(), () -> records.store(record));
     }
     return new AuditReport(
@@ -139,32 +145,32 @@ public final class Audit {
 
   /** Adds each check's findings to {@link #problems}, and returns the record for the next audit. */
   private AuditRecord runChecks(
-      SnapshotListing listing, AuditRecords.EarlierAudits history, ReadBack readBack)
+      SnapshotListing listing, AuditRecords.EarlierAudits earlierAudits, ReadBackCheck readBack)
       throws InterruptedException {
     checkListing(listing);
     checkBucket();
-    problems.tryCheck(REPLICATION, () -> checkReplication(listing));
-    List<Loss> losses = checkRetention(listing, history);
+    problems.tryCheck(REPLICATION_SUBJECT, () -> checkReplication(listing));
+    List<Loss> losses = checkRetention(listing, earlierAudits);
     List<TrackedSnapshot> snapshots = checkTags(listing);
-    SpareKeyCheck spareKeys = checkSpareKeys();
-    List<AuditedSnapshot> audited = verifySnapshots(snapshots, readBack);
+    SpareKeyCheck spareKeyCheck = checkSpareKeys();
+    List<AuditedSnapshot> auditedSnapshots = verifySnapshots(snapshots, readBack);
     // These two checks use what the verification has read from the newest snapshot.
-    Optional<SealFingerprint> seal = checkSeal(listing, readBack, spareKeys);
-    List<String> unknownContent = checkContent(listing, readBack);
+    Optional<SealFingerprint> seal = checkSeal(listing, readBack, spareKeyCheck);
+    List<String> unknownContent = checkUnknownContent(listing, readBack);
 
     return new AuditRecord(
         now(),
-        audited,
+        auditedSnapshots,
         losses,
         problems.texts(),
-        problems.coded(),
-        spareKeys.known(),
+        problems.codedProblems(),
+        spareKeyCheck.recordEntries(),
         seal,
         unknownContent,
         replication,
         Optional.of(Version.NUMBER),
         settings.retentionDays().map(RetentionDays::text),
-        readBack.postponed());
+        readBack.postponedReads());
   }
 
   private void checkListing(SnapshotListing listing) throws InterruptedException {
@@ -177,11 +183,11 @@ public final class Audit {
     }
     SnapshotExpiry expiry =
         new SnapshotExpiry(catalog, listing, settings.retentionDays().orElseThrow());
-    List<TrackedSnapshot> tracked = candidates(snapshots, previous);
-    for (TrackedSnapshot snapshot : tracked) {
+    List<TrackedSnapshot> trackedSnapshots = pairWithRecord(snapshots, previousRecord);
+    for (TrackedSnapshot snapshot : trackedSnapshots) {
       checkReceipt(snapshot, expiry);
     }
-    for (ListedSnapshot listed : listing.misdated()) {
+    for (ListedSnapshot listed : listing.misdatedSnapshots()) {
       problems.add(
           ProblemCode.SNAPSHOT_MISDATED,
           listed.name().key(),
@@ -199,12 +205,13 @@ public final class Audit {
                 List.of(storageClass),
                 "Some snapshots are in the storage class %s. A restore must wait hours for them, and the backup audit can't verify them. Remove the lifecycle rule that moves them."
                     .formatted(storageClass)));
-    Consumer<String> report =
+    Consumer<String> reportSharedPrefix =
         problem -> problems.add(ProblemCode.SHARED_PREFIX, catalog.keyPrefix(), problem);
-    RecentKmsKeyCheck keys = new RecentKmsKeyCheck(catalog, tracked, problems);
+    RecentKmsKeyCheck kmsKeyCheck = new RecentKmsKeyCheck(catalog, trackedSnapshots, problems);
     problems.tryCheck(
         catalog.keyPrefix(),
-        () -> new SharedPrefixCheck(catalog).findProblem(keys).ifPresent(report));
+        () ->
+            new SharedPrefixCheck(catalog).findProblem(kmsKeyCheck).ifPresent(reportSharedPrefix));
     problems.tryCheck("incomplete uploads", this::checkUploads);
   }
 
@@ -233,8 +240,10 @@ public final class Audit {
   private static boolean isExpiring(TrackedSnapshot snapshot, SnapshotExpiry expiry)
       throws InterruptedException {
     SnapshotName name = snapshot.listed().name();
-    boolean wasDue = snapshot.audited().tag().equals(Optional.of(RetentionTier.HOURLY.tagValue()));
-    return (wasDue || expiry.mayHaveExpired(name)) && expiry.isTaggedToExpire(name);
+    boolean wasRecordedAsExpiring =
+        snapshot.audited().tag().equals(Optional.of(RetentionTier.HOURLY.tagValue()));
+    return (wasRecordedAsExpiring || expiry.mayBeTaggedToExpire(name))
+        && expiry.isTaggedToExpire(name);
   }
 
   private void checkUploads() throws IOException, InterruptedException {
@@ -255,7 +264,7 @@ public final class Audit {
   }
 
   private void checkBucket() throws InterruptedException {
-    for (BucketCheck.BucketFinding finding : new BucketCheck(catalog.bucket()).findings()) {
+    for (BucketCheck.BucketFinding finding : new BucketCheck(catalog.bucket()).collectFindings()) {
       SetupReport.Check check = finding.check();
       if (check.result() != SetupReport.Result.PASSED) {
         problems.add(ProblemCode.BUCKET_SETTING, check.name(), finding.facts(), check.finding());
@@ -264,90 +273,99 @@ public final class Audit {
   }
 
   private void checkReplication(SnapshotListing listing) throws IOException, InterruptedException {
-    if (replica.isEmpty()) {
+    if (replicaArn.isEmpty()) {
       return;
     }
     // S3 doesn't say when replication was turned on, so use the time of the first audit that saw
     // this replica.
-    Instant since =
-        previous
+    Instant expectedSince =
+        previousRecord
             .flatMap(AuditRecord::copy)
-            .filter(known -> known.replica().equals(replica.get()))
+            .filter(known -> known.replica().equals(replicaArn.get()))
             .map(ReplicationStatus::expectedSince)
             .orElse(now());
     // Set the replication status before asking S3, so that the audit's record keeps the start time
     // even if the request fails.
     replication =
-        Optional.of(new ReplicationStatus(replica.get(), since, ReplicationStatus.State.WAITING));
+        Optional.of(
+            new ReplicationStatus(
+                replicaArn.get(), expectedSince, ReplicationStatus.State.WAITING));
     replication =
-        Optional.of(ReplicationStatus.check(catalog, listing, replica.get(), since, now()));
-    List<String> facts = List.of(replica.get(), RecordJson.jsonName(replication.get().state()));
+        Optional.of(
+            ReplicationStatus.check(catalog, listing, replicaArn.get(), expectedSince, now()));
+    List<String> facts = List.of(replicaArn.get(), RecordJson.jsonName(replication.get().state()));
     replication
         .get()
         .problem()
-        .ifPresent(problem -> problems.add(ProblemCode.REPLICATION, REPLICATION, facts, problem));
+        .ifPresent(
+            problem -> problems.add(ProblemCode.REPLICATION, REPLICATION_SUBJECT, facts, problem));
   }
 
-  private List<Loss> checkRetention(SnapshotListing listing, AuditRecords.EarlierAudits history)
+  private List<Loss> checkRetention(
+      SnapshotListing listing, AuditRecords.EarlierAudits earlierAudits)
       throws InterruptedException {
     RetentionDays days = settings.retentionDays().orElseThrow();
-    LossCheck lossCheck = new LossCheck(catalog, listing, days, history, now(), problems);
+    LossCheck lossCheck = new LossCheck(catalog, listing, days, earlierAudits, now(), problems);
     List<Loss> losses = new ArrayList<>();
     problems.tryCheck(catalog.keyPrefix(), () -> losses.addAll(lossCheck.run()));
 
-    RetentionCheck retention = new RetentionCheck(catalog, listing, days, problems);
-    retention.checkNewest();
-    retention.checkDecrease();
+    RetentionCheck retentionCheck = new RetentionCheck(catalog, listing, days, problems);
+    retentionCheck.checkNewest();
+    retentionCheck.checkDecrease();
     return losses;
   }
 
   private List<TrackedSnapshot> checkTags(SnapshotListing listing) throws InterruptedException {
     return new TagCheck(catalog, listing, now(), problems, log)
-        .run(candidates(listing.snapshots(), previous));
+        .run(pairWithRecord(listing.snapshots(), previousRecord));
   }
 
   private SpareKeyCheck checkSpareKeys() throws InterruptedException {
-    SpareKeyCheck spareKeys =
+    SpareKeyCheck spareKeyCheck =
         new SpareKeyCheck(
-            catalog.bucket(), previous.map(AuditRecord::spareKeys).orElse(List.of()), problems);
-    spareKeys.checkObjects(now());
-    return spareKeys;
+            catalog.bucket(),
+            previousRecord.map(AuditRecord::spareKeys).orElse(List.of()),
+            problems);
+    spareKeyCheck.checkObjects(now());
+    return spareKeyCheck;
   }
 
-  private List<AuditedSnapshot> verifySnapshots(List<TrackedSnapshot> snapshots, ReadBack readBack)
-      throws InterruptedException {
-    List<AuditedSnapshot> audited =
-        readBack.run(snapshots, previous.flatMap(AuditRecord::postponed));
-    audited.forEach(this::reportDefect);
+  private List<AuditedSnapshot> verifySnapshots(
+      List<TrackedSnapshot> snapshots, ReadBackCheck readBack) throws InterruptedException {
+    List<AuditedSnapshot> auditedSnapshots =
+        readBack.run(snapshots, previousRecord.flatMap(AuditRecord::postponed));
+    auditedSnapshots.forEach(this::reportDefectIfAny);
     if (readBack.keysRead().isEmpty() && readBack.postponedCount() > 0) {
       problems.add(
           ProblemCode.CHECK_FAILED,
           "verification",
           "The audit verified no snapshot, because its other checks used all its time. S3 may have been slow. Start another audit, or run: vault-snapshot verify");
     }
-    return audited;
+    return auditedSnapshots;
   }
 
   /**
    * Checks that a spare key fits the newest seal that any audit has read, and returns that seal.
    */
   private Optional<SealFingerprint> checkSeal(
-      SnapshotListing listing, ReadBack readBack, SpareKeyCheck spareKeys) {
+      SnapshotListing listing, ReadBackCheck readBack, SpareKeyCheck spareKeyCheck) {
     Optional<SealFingerprint> seal =
-        newest(listing).flatMap(readBack::seal).or(() -> previous.flatMap(AuditRecord::seal));
-    seal.ifPresent(spareKeys::checkMatchesNewestSnapshot);
+        newestSnapshotName(listing)
+            .flatMap(readBack::seal)
+            .or(() -> previousRecord.flatMap(AuditRecord::seal));
+    seal.ifPresent(spareKeyCheck::checkMatchesNewestSnapshot);
     return seal;
   }
 
-  private static Optional<SnapshotName> newest(SnapshotListing listing) {
+  private static Optional<SnapshotName> newestSnapshotName(SnapshotListing listing) {
     return listing.snapshots().stream().map(ListedSnapshot::name).findFirst();
   }
 
   /** Pairs each snapshot with its entry in the previous audit's record. */
-  static List<TrackedSnapshot> candidates(
-      List<ListedSnapshot> snapshots, Optional<AuditRecord> previous) {
+  static List<TrackedSnapshot> pairWithRecord(
+      List<ListedSnapshot> snapshots, Optional<AuditRecord> previousRecord) {
     Map<String, AuditedSnapshot> known = new HashMap<>();
-    previous.ifPresent(
+    previousRecord.ifPresent(
         record -> record.snapshots().forEach(snapshot -> known.put(snapshot.key(), snapshot)));
     return snapshots.stream()
         .map(listed ->
@@ -361,15 +379,16 @@ public final class Audit {
    * Reports the defect that the snapshot's last verification found, if any. Every audit reports it
    * again, until the snapshot is gone or a later verification passes.
    */
-  private void reportDefect(AuditedSnapshot snapshot) {
-    if (snapshot.defect().orElse("").startsWith(ReadBack.TOO_LARGE)) {
-      problems.add(ProblemCode.SNAPSHOT_TOO_LARGE, catalog.keyPrefix(), ReadBack.TOO_LARGE_MESSAGE);
+  private void reportDefectIfAny(AuditedSnapshot snapshot) {
+    if (snapshot.defect().orElse("").startsWith(ReadBackCheck.TOO_LARGE_PREFIX)) {
+      problems.add(
+          ProblemCode.SNAPSHOT_TOO_LARGE, catalog.keyPrefix(), ReadBackCheck.TOO_LARGE_MESSAGE);
     } else {
-      List<String> version = List.of(snapshot.storedAt().toString());
+      List<String> facts = List.of(snapshot.storedAt().toString());
       snapshot
           .defect()
           .ifPresent(
-              defect -> problems.add(ReadBack.codeOf(defect), snapshot.key(), version, defect));
+              defect -> problems.add(ReadBackCheck.codeOf(defect), snapshot.key(), facts, defect));
     }
   }
 
@@ -378,21 +397,21 @@ public final class Audit {
    * problem's subject is the cluster's S3 prefix, because with the snapshot's S3 key as its
    * subject, it would count as a new problem every day.
    */
-  private List<String> checkContent(SnapshotListing listing, ReadBack readBack) {
-    List<String> content =
-        newest(listing)
+  private List<String> checkUnknownContent(SnapshotListing listing, ReadBackCheck readBack) {
+    List<String> unknownContent =
+        newestSnapshotName(listing)
             .flatMap(readBack::unknownContent)
-            .or(() -> previous.map(AuditRecord::unknownContent))
+            .or(() -> previousRecord.map(AuditRecord::unknownContent))
             .orElse(List.of());
-    if (!content.isEmpty()) {
+    if (!unknownContent.isEmpty()) {
       problems.add(
           ProblemCode.UNKNOWN_CONTENT,
           catalog.keyPrefix(),
-          content,
+          unknownContent,
           "The newest snapshot has content that this release of vault-snapshot doesn't recognize: %s. Backups continue, but the CLI may be unable to open them. Upgrade the stack and the CLI (docs/reference/versions.md)."
-              .formatted(String.join(", ", content)));
+              .formatted(String.join(", ", unknownContent)));
     }
-    return content;
+    return unknownContent;
   }
 
   private Instant now() {

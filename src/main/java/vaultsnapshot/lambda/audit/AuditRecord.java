@@ -77,18 +77,18 @@ record AuditRecord(
     /**
      * Returns the audit record's entry for a snapshot in the bucket.
      *
-     * @param before the snapshot's entry in the previous audit's record. If the S3 object was
-     *     replaced since, the new entry counts as last verified in 1970, so that the snapshot is
-     *     read soon
+     * @param previousEntry the snapshot's entry in the previous audit's record. If the S3 object
+     *     was replaced since, the new entry counts as last verified in 1970, so that the snapshot
+     *     is read soon
      */
-    static AuditedSnapshot of(ListedSnapshot listed, Optional<AuditedSnapshot> before) {
-      return before
-          .filter(known -> known.storedAt().equals(listed.storedAt()))
+    static AuditedSnapshot of(ListedSnapshot listed, Optional<AuditedSnapshot> previousEntry) {
+      return previousEntry
+          .filter(entry -> entry.storedAt().equals(listed.storedAt()))
           .orElseGet(() ->
               new AuditedSnapshot(
                   listed.name().key(),
                   listed.storedAt(),
-                  before.map(_ -> Instant.EPOCH),
+                  previousEntry.map(_ -> Instant.EPOCH),
                   Optional.empty(),
                   Optional.empty(),
                   Optional.empty()));
@@ -117,7 +117,7 @@ record AuditRecord(
       return new AuditedSnapshot(key, storedAt, verifiedAt, newTag, readAt, defect);
     }
 
-    AuditedSnapshot afterRead(Instant time, Optional<String> newDefect) {
+    AuditedSnapshot withVerification(Instant time, Optional<String> newDefect) {
       return new AuditedSnapshot(key, storedAt, Optional.of(time), tag, tagReadAt, newDefect);
     }
   }

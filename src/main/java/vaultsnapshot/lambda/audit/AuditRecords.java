@@ -21,43 +21,44 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing listing) {
    * history without it. By then, S3 may have permanently erased the deleted snapshots that the
    * record could reveal.
    */
-  private static final Duration MAX_WAIT = Duration.ofDays(7);
+  private static final Duration MAX_RETRY_PERIOD = Duration.ofDays(7);
 
   /**
    * The state that earlier audits saved.
    *
-   * @param previous the newest audit record; empty if there is none, or if it can't be read
-   * @param deleted whether all audit records were deleted, together with the cluster's whole S3
-   *     prefix
+   * @param previousRecord the newest audit record; empty if there is none, or if it can't be read
+   * @param wasPrefixDeleted whether all audit records were deleted, together with the cluster's
+   *     whole S3 prefix
    * @param mayStoreRecord whether this audit may store its own record. False while the previous
    *     record is unreadable and worth retrying, because audits read only the newest record
    */
-  record EarlierAudits(Optional<AuditRecord> previous, boolean deleted, boolean mayStoreRecord) {}
+  record EarlierAudits(
+      Optional<AuditRecord> previousRecord, boolean wasPrefixDeleted, boolean mayStoreRecord) {}
 
   /** Reads the state that earlier audits saved in S3, and reports a problem if that fails. */
   EarlierAudits read(Instant now, ProblemList problems) throws InterruptedException {
     try {
-      return new EarlierAudits(readNewest(), wereDeleted(), true);
+      return new EarlierAudits(readNewest(), wasPrefixDeleted(), true);
     } catch (IOException | RuntimeException failure) {
-      boolean givenUp = isOlderThan(now.minus(MAX_WAIT));
+      boolean startsNewHistory = isNewestRecordOlderThan(now.minus(MAX_RETRY_PERIOD));
       String consequence =
-          givenUp
+          startsNewHistory
               ? "The backup audit has started a new history, because it can't read its previous result, which is at least %d days old. Snapshots and spare keys that were deleted since then may go unreported. Look for them with 'vault-snapshot list'."
               : "The backup audit can't read its previous result, so it may miss deleted snapshots and spare keys. It saved no result, so that the next audit can try again. Once the previous result is %d days old, the audit starts a new history.";
       problems.addFailure(
           ProblemCode.RECORD_UNREADABLE,
           prefix(),
-          consequence.formatted(MAX_WAIT.toDays()) + " Cause: ",
+          consequence.formatted(MAX_RETRY_PERIOD.toDays()) + " Cause: ",
           failure);
-      return new EarlierAudits(Optional.empty(), false, givenUp);
+      return new EarlierAudits(Optional.empty(), false, startsNewHistory);
     }
   }
 
   private Optional<AuditRecord> readNewest() throws IOException, InterruptedException {
-    if (keys().isEmpty() || keys().getLast().equals(markerKey())) {
+    if (recordKeys().isEmpty() || recordKeys().getLast().equals(markerKey())) {
       return Optional.empty();
     }
-    String key = keys().getLast();
+    String key = recordKeys().getLast();
     String json =
         catalog
             .bucket()
@@ -71,28 +72,28 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing listing) {
    * is deleted. S3 then still has a delete marker for the object at {@code markerKey()}, which
    * tells this apart from a first audit.
    */
-  private boolean wereDeleted() throws IOException, InterruptedException {
-    return keys().isEmpty() && catalog.bucket().isDeleted(markerKey());
+  private boolean wasPrefixDeleted() throws IOException, InterruptedException {
+    return recordKeys().isEmpty() && catalog.bucket().isDeleted(markerKey());
   }
 
   /** Returns whether an audit has run before, but its record no longer exists. */
-  boolean wereAllRecordsDeleted() {
-    return keys().equals(List.of(markerKey()));
+  boolean hasOnlyMarker() {
+    return recordKeys().equals(List.of(markerKey()));
   }
 
   /**
-   * Returns whether the newest audit record was stored before {@code limit}. If no record exists,
+   * Returns whether the newest audit record was stored before {@code cutoff}. If no record exists,
    * the oldest snapshot's time is used: records that were deleted with the cluster's whole S3
    * prefix were older than every snapshot that exists now.
    */
-  private boolean isOlderThan(Instant limit) {
-    return keys().isEmpty()
-        ? listing.snapshots().stream().anyMatch(listed -> !listed.storedAt().isAfter(limit))
-        : keys().getLast().compareTo(catalog.auditRecordKey(limit)) <= 0;
+  private boolean isNewestRecordOlderThan(Instant cutoff) {
+    return recordKeys().isEmpty()
+        ? listing.snapshots().stream().anyMatch(listed -> !listed.storedAt().isAfter(cutoff))
+        : recordKeys().getLast().compareTo(catalog.auditRecordKey(cutoff)) <= 0;
   }
 
   void store(AuditRecord record) throws IOException, InterruptedException {
-    if (!keys().contains(markerKey())) {
+    if (!recordKeys().contains(markerKey())) {
       catalog.bucket().putIdempotently(markerKey(), "{}");
     }
     catalog.bucket().putIdempotently(catalog.auditRecordKey(record.finishedAt()), record.toJson());
@@ -103,8 +104,8 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing listing) {
   }
 
   /** Returns the S3 keys of all audit records, oldest first. */
-  private List<String> keys() {
-    return listing.auditRecords();
+  private List<String> recordKeys() {
+    return listing.auditRecordKeys();
   }
 
   /**

@@ -13,10 +13,12 @@ import java.util.Set;
  *     keys of the deleted snapshots
  */
 record CodedProblem(String code, String subject, List<String> facts) {
-  /** Returns whether {@code later} is the same problem, or what remains after a partial fix. */
-  boolean covers(CodedProblem later) {
-    return code.equals(later.code)
-        && subject.equals(later.subject)
-        && Set.copyOf(facts).containsAll(later.facts);
+  /**
+   * Returns whether {@code laterProblem} is the same problem, or what remains after a partial fix.
+   */
+  boolean covers(CodedProblem laterProblem) {
+    return code.equals(laterProblem.code)
+        && subject.equals(laterProblem.subject)
+        && Set.copyOf(facts).containsAll(laterProblem.facts);
   }
 }

@@ -8,10 +8,10 @@ import java.util.stream.Collectors;
 /**
  * The problems that the last audit reported.
  *
- * @param texts the problems of a record from a release up to 0.10, which stored only their texts;
- *     otherwise empty
+ * @param legacyTexts the problems of a record from a release up to 0.10, which stored only their
+ *     texts; otherwise empty
  */
-record KnownProblems(Map<String, List<CodedProblem>> bySubject, Set<String> texts) {
+record KnownProblems(Map<String, List<CodedProblem>> bySubject, Set<String> legacyTexts) {
   static final KnownProblems NONE = new KnownProblems(Map.of(), Set.of());
 
   static KnownProblems of(AuditRecord record) {
@@ -24,9 +24,9 @@ record KnownProblems(Map<String, List<CodedProblem>> bySubject, Set<String> text
   }
 
   /** Returns whether the last audit reported the problem that has this text and coded form. */
-  boolean contains(String text, CodedProblem coded) {
-    return texts.contains(text)
-        || bySubject.getOrDefault(coded.subject(), List.of()).stream()
-            .anyMatch(known -> known.covers(coded));
+  boolean contains(String text, CodedProblem codedProblem) {
+    return legacyTexts.contains(text)
+        || bySubject.getOrDefault(codedProblem.subject(), List.of()).stream()
+            .anyMatch(knownProblem -> knownProblem.covers(codedProblem));
   }
 }

@@ -16,13 +16,13 @@ import vaultsnapshot.lambda.audit.AuditRecord.Loss;
  * report for as long as S3 can undelete them.
  *
  * @param listing the listing of the cluster's S3 prefix
- * @param days the current retention settings
+ * @param retentionDays the current retention settings
  */
 record LossCheck(
     SnapshotCatalog catalog,
     SnapshotListing listing,
-    RetentionDays days,
-    AuditRecords.EarlierAudits history,
+    RetentionDays retentionDays,
+    AuditRecords.EarlierAudits earlierAudits,
     Instant now,
     ProblemList problems) {
   /**
@@ -31,23 +31,24 @@ record LossCheck(
    */
   static final Duration REPORTING_PERIOD = Duration.ofDays(7);
 
-  private static final int MAX_NAMED = 5;
+  private static final int MAX_KEYS_IN_MESSAGE = 5;
 
-  private static final String BRING_BACK =
+  private static final String UNDELETE_ADVICE =
       " If this was a mistake, undelete the snapshots now (docs/operate/retention.md): S3 may erase them permanently seven days after the deletion. If it was intended, ignore this warning, which stops after seven days.";
 
   /** Reports the losses, and returns them for the next audit, which must report them too. */
   List<Loss> run() throws InterruptedException {
     LostSnapshotSearch search =
-        new LostSnapshotSearch(catalog, listing, days, history.previous(), now);
+        new LostSnapshotSearch(
+            catalog, listing, retentionDays, earlierAudits.previousRecord(), now);
     List<Loss> losses = new ArrayList<>(earlierLossesToRepeat(search.existingKeys()));
 
-    Set<String> newlyLost = findLostKeys(search);
-    losses.forEach(earlier -> earlier.keys().forEach(newlyLost::remove));
-    if (!newlyLost.isEmpty()) {
-      losses.add(new Loss(now, List.copyOf(newlyLost)));
+    Set<String> newlyLostKeys = findLostKeys(search);
+    losses.forEach(earlierLoss -> earlierLoss.keys().forEach(newlyLostKeys::remove));
+    if (!newlyLostKeys.isEmpty()) {
+      losses.add(new Loss(now, List.copyOf(newlyLostKeys)));
     }
-    if (history.deleted()) {
+    if (earlierAudits.wasPrefixDeleted()) {
       losses.add(Loss.ofWholePrefix(now));
     }
 
@@ -57,7 +58,7 @@ record LossCheck(
 
   /** Returns the last audit's losses, except the old ones and those that were fully undeleted. */
   private List<Loss> earlierLossesToRepeat(Set<String> existingKeys) {
-    return history.previous().stream()
+    return earlierAudits.previousRecord().stream()
         .flatMap(record -> record.losses().stream())
         .filter(loss -> loss.noticedAt().plus(REPORTING_PERIOD).isAfter(now))
         .filter(loss -> loss.isWholePrefix() || !existingKeys.containsAll(loss.keys()))
@@ -66,13 +67,13 @@ record LossCheck(
 
   /** Runs both searches. If the one that needs S3 fails, the other still runs. */
   private Set<String> findLostKeys(LostSnapshotSearch search) throws InterruptedException {
-    Set<String> inVersionHistory = new TreeSet<>();
+    Set<String> versionHistoryKeys = new TreeSet<>();
     problems.tryCheck(
-        "deleted snapshots", () -> inVersionHistory.addAll(search.findInVersionHistory()));
+        "deleted snapshots", () -> versionHistoryKeys.addAll(search.findInVersionHistory()));
 
-    Set<String> lost = new TreeSet<>(inVersionHistory);
-    lost.addAll(search.findByRecordAndReceipts(inVersionHistory));
-    return lost;
+    Set<String> lostKeys = new TreeSet<>(versionHistoryKeys);
+    lostKeys.addAll(search.findByRecordAndReceipts(versionHistoryKeys));
+    return lostKeys;
   }
 
   private void report(Loss loss) {
@@ -87,12 +88,14 @@ record LossCheck(
     List<String> keys = loss.keys();
     if (loss.isWholePrefix()) {
       return "Everything under the cluster's S3 prefix was deleted, including all snapshots. The backup audit noticed this at %s.%s"
-          .formatted(loss.noticedAt(), BRING_BACK);
+          .formatted(loss.noticedAt(), UNDELETE_ADVICE);
     }
     return "Snapshots were deleted before their retention period expired: %s%s%s"
         .formatted(
-            String.join(", ", keys.subList(0, Math.min(MAX_NAMED, keys.size()))),
-            keys.size() > MAX_NAMED ? " and " + (keys.size() - MAX_NAMED) + " more." : ".",
-            BRING_BACK);
+            String.join(", ", keys.subList(0, Math.min(MAX_KEYS_IN_MESSAGE, keys.size()))),
+            keys.size() > MAX_KEYS_IN_MESSAGE
+                ? " and " + (keys.size() - MAX_KEYS_IN_MESSAGE) + " more."
+                : ".",
+            UNDELETE_ADVICE);
   }
 }

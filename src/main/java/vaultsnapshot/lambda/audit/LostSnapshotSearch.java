@@ -34,20 +34,20 @@ import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
  * S3's version history shows the others.
  *
  * @param listing the listing of the cluster's S3 prefix
- * @param days the current retention settings. Backups keep snapshots at least this long
- * @param previous the record that the last audit stored, if it could be read
+ * @param retentionDays the current retention settings. Backups keep snapshots at least this long
+ * @param previousRecord the record that the last audit stored, if it could be read
  */
 record LostSnapshotSearch(
     SnapshotCatalog catalog,
     SnapshotListing listing,
-    RetentionDays days,
-    Optional<AuditRecord> previous,
+    RetentionDays retentionDays,
+    Optional<AuditRecord> previousRecord,
     Instant now) {
-  private static final RetentionDays SHORTEST = new RetentionDays(1, 1, 1, 1);
+  private static final RetentionDays MIN_RETENTION_DAYS = new RetentionDays(1, 1, 1, 1);
 
   /** Returns the S3 keys of all snapshots in the bucket. */
   Set<String> existingKeys() {
-    return Stream.concat(listing.snapshots().stream(), listing.misdated().stream())
+    return Stream.concat(listing.snapshots().stream(), listing.misdatedSnapshots().stream())
         .map(listed -> listed.name().key())
         .collect(Collectors.toSet());
   }
@@ -59,47 +59,52 @@ record LostSnapshotSearch(
    *     neighbors' periods
    */
   List<String> findByRecordAndReceipts(Set<String> otherLostKeys) {
-    Map<SnapshotName, AuditedSnapshot> missing = missingSnapshots(otherLostKeys);
+    Map<SnapshotName, AuditedSnapshot> missingByName = missingSnapshots(otherLostKeys);
 
     // Calculate the periods as if nothing had been deleted.
-    List<ListedSnapshot> all = new ArrayList<>(listing.snapshots());
-    missing.forEach((name, each) -> all.add(each.toListed(name)));
+    List<ListedSnapshot> allSnapshots = new ArrayList<>(listing.snapshots());
+    missingByName.forEach((name, entry) -> allSnapshots.add(entry.toListed(name)));
     // A snapshot may have expired just before RetentionDays was raised.
     RetentionDays shorterDays =
-        previous.flatMap(LostSnapshotSearch::settingOf).orElse(days).minPerTier(days);
+        previousRecord
+            .flatMap(LostSnapshotSearch::retentionDaysOf)
+            .orElse(retentionDays)
+            .minPerTier(retentionDays);
 
-    List<String> lost = new ArrayList<>();
-    for (RetentionPeriod period : Retention.periodsOf(all, shorterDays)) {
-      AuditedSnapshot snapshot = missing.get(period.name());
+    List<String> lostKeys = new ArrayList<>();
+    for (RetentionPeriod period : Retention.periodsOf(allSnapshots, shorterDays)) {
+      AuditedSnapshot snapshot = missingByName.get(period.name());
       if (snapshot != null && !mayHaveExpired(period, snapshot.tag())) {
-        lost.add(snapshot.key());
+        lostKeys.add(snapshot.key());
       }
     }
-    return lost;
+    return lostKeys;
   }
 
   /** Returns the snapshots that once existed and are gone now, whether expired or lost. */
   private Map<SnapshotName, AuditedSnapshot> missingSnapshots(Set<String> otherLostKeys) {
-    Map<SnapshotName, AuditedSnapshot> missing = new HashMap<>();
+    Map<SnapshotName, AuditedSnapshot> missingByName = new HashMap<>();
     Stream.concat(
             otherLostKeys.stream().flatMap(key -> catalog.parseName(key).stream()),
             listing.orphanedReceipts().stream().filter(this::mayBeNewerThanRecord))
-        .forEach(name -> missing.put(name, AuditedSnapshot.ofMissing(name)));
+        .forEach(name -> missingByName.put(name, AuditedSnapshot.ofMissing(name)));
 
     // The record's entry replaces a bare name, because it has the tag and the upload time.
-    Set<String> existing = existingKeys();
-    for (AuditedSnapshot recorded : previous.map(AuditRecord::snapshots).orElse(List.of())) {
-      if (!existing.contains(recorded.key())) {
-        catalog.parseName(recorded.key()).ifPresent(name -> missing.put(name, recorded));
+    Set<String> existingKeys = existingKeys();
+    for (AuditedSnapshot recorded : previousRecord.map(AuditRecord::snapshots).orElse(List.of())) {
+      if (!existingKeys.contains(recorded.key())) {
+        catalog.parseName(recorded.key()).ifPresent(name -> missingByName.put(name, recorded));
       }
     }
-    return missing;
+    return missingByName;
   }
 
   /** Returns whether a snapshot may have been stored too late for the last audit to record it. */
   private boolean mayBeNewerThanRecord(SnapshotName name) {
-    return previous.isEmpty()
-        || name.scheduledAt().plus(EventReader.MAX_EVENT_AGE).isAfter(previous.get().finishedAt());
+    return previousRecord.isEmpty()
+        || name.scheduledAt()
+            .plus(EventReader.MAX_EVENT_AGE)
+            .isAfter(previousRecord.get().finishedAt());
   }
 
   /**
@@ -116,21 +121,23 @@ record LostSnapshotSearch(
     }
 
     // A calculated period can shift when S3 deletes a neighbor, so it gets a day of slack.
-    Instant nowWithSlack = now.plus(RetentionCheck.BETWEEN_AUDITS);
+    Instant nowWithSlack = now.plus(RetentionCheck.AUDIT_INTERVAL);
     if (recordedTag.isEmpty()) {
       return !period.end().isAfter(nowWithSlack);
     }
     String tag = recordedTag.get();
-    Instant end = RetentionTag.expiryTimeOf(tag, period.snapshot().storedAt(), days);
+    Instant expiryTime =
+        RetentionTag.expiryTimeOf(tag, period.snapshot().storedAt(), retentionDays);
     // A tag that keeps the snapshot, such as until-2028-01-31, can't shift.
     boolean keepsSnapshot = !RetentionTier.isExpiryTagValue(tag);
-    return !end.isAfter(keepsSnapshot ? now : nowWithSlack);
+    return !expiryTime.isAfter(keepsSnapshot ? now : nowWithSlack);
   }
 
   /** Whatever its tag, S3 expires no object that is younger than the rule's expiration days. */
   private boolean isTooYoungForLifecycleRule(RetentionPeriod period) {
-    RetentionDays periods = previous.map(this::shortestSince).orElse(days);
-    return RetentionTag.expiryTimeOf(period.expiryTag(), period.snapshot().storedAt(), periods)
+    RetentionDays shortestDays =
+        previousRecord.map(this::shortestRetentionSince).orElse(retentionDays);
+    return RetentionTag.expiryTimeOf(period.expiryTag(), period.snapshot().storedAt(), shortestDays)
         .isAfter(now);
   }
 
@@ -140,42 +147,42 @@ record LostSnapshotSearch(
    */
   List<String> findInVersionHistory() throws IOException, InterruptedException {
     Task<List<String>> search;
-    if (previous.isPresent()) {
-      search = () -> searchVersionsStoredSince(previous.get());
-    } else if (new AuditRecords(catalog, listing).wereAllRecordsDeleted()) {
+    if (previousRecord.isPresent()) {
+      search = () -> searchVersionsStoredSince(previousRecord.get());
+    } else if (new AuditRecords(catalog, listing).hasOnlyMarker()) {
       search = this::searchAllRecentDeletions;
     } else {
       // A new stack's bucket may have a history of which the audit knows nothing.
       return List.of();
     }
-    Set<String> existing = existingKeys();
+    Set<String> existingKeys = existingKeys();
     return Task.runOrEmptyOnPermanentFailure(search).orElse(List.of()).stream()
-        .filter(key -> !existing.contains(key))
+        .filter(key -> !existingKeys.contains(key))
         .toList();
   }
 
-  private List<String> searchVersionsStoredSince(AuditRecord last)
+  private List<String> searchVersionsStoredSince(AuditRecord lastRecord)
       throws IOException, InterruptedException {
     // Start before the last audit ended, because its listing lacks uploads that were still running.
     // Skip old snapshots, whose tier is unknown once S3 has erased their expired neighbors.
-    Instant since =
+    Instant searchStart =
         Collections.max(
             List.of(
-                last.finishedAt().minus(Backup.MAX_RUN_TIME),
+                lastRecord.finishedAt().minus(Backup.MAX_RUN_TIME),
                 now.minus(LossCheck.REPORTING_PERIOD)));
     // If audits were missed, snapshots may have expired under the last audit's setting.
-    RetentionDays periods = shortestSince(last);
+    RetentionDays shortestDays = shortestRetentionSince(lastRecord);
     Set<String> recorded =
-        last.snapshots().stream().map(AuditedSnapshot::key).collect(Collectors.toSet());
+        lastRecord.snapshots().stream().map(AuditedSnapshot::key).collect(Collectors.toSet());
     return new EarlyDeletions(catalog)
-        .findStoredAfter(since, listing, periods).stream()
+        .findStoredAfter(searchStart, listing, shortestDays).stream()
             .filter(key -> !recorded.contains(key))
             .toList();
   }
 
   /** Returns the shortest periods that may have applied since that audit. */
-  private RetentionDays shortestSince(AuditRecord last) {
-    return settingOf(last).orElse(SHORTEST).minPerTier(days);
+  private RetentionDays shortestRetentionSince(AuditRecord lastRecord) {
+    return retentionDaysOf(lastRecord).orElse(MIN_RETENTION_DAYS).minPerTier(retentionDays);
   }
 
   /**
@@ -184,16 +191,19 @@ record LostSnapshotSearch(
    * the date too.
    */
   private List<String> searchAllRecentDeletions() throws IOException, InterruptedException {
-    Instant since = now.minus(LossCheck.REPORTING_PERIOD);
+    Instant searchStart = now.minus(LossCheck.REPORTING_PERIOD);
     // A snapshot that S3 deleted then was tagged up to a few days earlier, with the periods of that
     // time.
-    Instant tagged = since.minus(SnapshotExpiry.MAX_DELETION_LAG);
+    Instant earliestTagTime = searchStart.minus(SnapshotExpiry.MAX_DELETION_LAG);
     RetentionHistory history = new RetentionHistory(catalog, listing);
     return new EarlyDeletions(catalog)
-        .findDeletedAfter(since, listing, () -> history.shortestBetween(tagged, now, days));
+        .findDeletedAfter(
+            searchStart,
+            listing,
+            () -> history.readShortestRetention(earliestTagTime, now, retentionDays));
   }
 
-  private static Optional<RetentionDays> settingOf(AuditRecord record) {
+  private static Optional<RetentionDays> retentionDaysOf(AuditRecord record) {
     return record.retention().flatMap(RetentionDays::parse);
   }
 }

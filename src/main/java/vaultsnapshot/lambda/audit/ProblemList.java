@@ -21,9 +21,9 @@ final class ProblemList {
   /** The problems by their {@link #texts}. */
   private final Map<String, Entry> problems = new LinkedHashMap<>();
 
-  private KnownProblems known = KnownProblems.NONE;
+  private KnownProblems knownProblems = KnownProblems.NONE;
 
-  private record Entry(AuditProblem problem, CodedProblem coded, boolean isNew) {}
+  private record Entry(AuditProblem problem, CodedProblem codedProblem, boolean isNew) {}
 
   ProblemList(Log log) {
     this.log = log;
@@ -38,7 +38,7 @@ final class ProblemList {
     if (!problems.isEmpty()) {
       throw new IllegalStateException("Problems were added before the known ones were marked");
     }
-    known = KnownProblems.of(record);
+    knownProblems = KnownProblems.of(record);
   }
 
   /** Adds a problem that its code and subject identify. */
@@ -55,11 +55,11 @@ final class ProblemList {
   void add(ProblemCode code, String subject, List<String> facts, String message) {
     // Ignore the request ID in S3's messages, which differs in every audit.
     String text = subject + ": " + message.replaceAll(AwsErrorResponse.REQUEST_ID_PATTERN, "");
-    CodedProblem coded = new CodedProblem(RecordJson.jsonName(code), subject, facts);
-    boolean isNew = !known.contains(text, coded);
+    CodedProblem codedProblem = new CodedProblem(RecordJson.jsonName(code), subject, facts);
+    boolean isNew = !knownProblems.contains(text, codedProblem);
 
     boolean isDuplicate = problems.containsKey(text);
-    problems.put(text, new Entry(new AuditProblem(subject, message), coded, isNew));
+    problems.put(text, new Entry(new AuditProblem(subject, message), codedProblem, isNew));
     if (!isDuplicate) {
       log.warn(
           "Audit found a problem",
@@ -86,7 +86,10 @@ final class ProblemList {
   /** Adds a problem whose text ends with the failure's message. */
   void addFailure(ProblemCode code, String subject, String introduction, Exception failure) {
     log.errorIfBug("Check of " + subject + " failed unexpectedly", failure);
-    String cause = failure instanceof BucketException s3 ? "status=" + s3.status() : "other";
+    String cause =
+        failure instanceof BucketException bucketFailure
+            ? "status=" + bucketFailure.status()
+            : "other";
     add(code, subject, List.of(cause), introduction + Failures.message(failure));
   }
 
@@ -99,8 +102,8 @@ final class ProblemList {
     return List.copyOf(problems.keySet());
   }
 
-  List<CodedProblem> coded() {
-    return problems.values().stream().map(Entry::coded).toList();
+  List<CodedProblem> codedProblems() {
+    return problems.values().stream().map(Entry::codedProblem).toList();
   }
 
   int newCount() {

@@ -9,14 +9,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
 import vaultsnapshot.lambda.audit.AuditRecord.Postponed;
-import vaultsnapshot.lambda.audit.ReadBack.TrackedSnapshot;
+import vaultsnapshot.lambda.audit.ReadBackCheck.TrackedSnapshot;
 
 /**
  * Chooses the snapshots that an audit verifies: the newest, and a few older ones. What the last
  * audit had no time for goes first, so that a large cluster's snapshots take turns.
  */
 final class ReadOrder {
-  private static final Duration INTERVAL = Duration.ofDays(30);
+  private static final Duration VERIFICATION_INTERVAL = Duration.ofDays(30);
 
   /**
    * How many older snapshots of each kind one audit verifies. With the default settings, daily
@@ -25,30 +25,35 @@ final class ReadOrder {
   private static final int MAX_PER_QUEUE = 3;
 
   /** Leaves room for one retry beside the routine reads. */
-  private static final int MAX_OLDER = MAX_PER_QUEUE + 1;
+  private static final int MAX_OLDER_SNAPSHOTS = MAX_PER_QUEUE + 1;
 
   private ReadOrder() {}
 
   /**
    * Returns the snapshots to verify, in order. The newest is always the first or the second.
    *
-   * @param older the other readable snapshots
-   * @param postponed what the last audit had no time for
+   * @param olderSnapshots the other readable snapshots
+   * @param postponedReads what the last audit had no time for
    */
-  static List<TrackedSnapshot> of(
+  static List<TrackedSnapshot> chooseSnapshots(
       TrackedSnapshot newest,
-      List<TrackedSnapshot> older,
-      Optional<Postponed> postponed,
+      List<TrackedSnapshot> olderSnapshots,
+      Optional<Postponed> postponedReads,
       Instant now) {
-    Stream<TrackedSnapshot> waiting =
-        postponed.stream()
-            .flatMap(last -> last.older().stream())
-            .flatMap(key -> older.stream().filter(each -> each.audited().key().equals(key)));
+    Stream<TrackedSnapshot> postponedSnapshots =
+        postponedReads.stream()
+            .flatMap(reads -> reads.older().stream())
+            .flatMap(key ->
+                olderSnapshots.stream().filter(snapshot -> snapshot.audited().key().equals(key)));
     List<TrackedSnapshot> order =
         new ArrayList<>(
-            Stream.concat(waiting, due(older, now)).distinct().limit(MAX_OLDER).toList());
-    boolean olderFirst = !order.isEmpty() && postponed.filter(last -> !last.newest()).isPresent();
-    order.add(olderFirst ? 1 : 0, newest);
+            Stream.concat(postponedSnapshots, snapshotsToReread(olderSnapshots, now))
+                .distinct()
+                .limit(MAX_OLDER_SNAPSHOTS)
+                .toList());
+    boolean readsOlderFirst =
+        !order.isEmpty() && postponedReads.filter(reads -> !reads.newest()).isPresent();
+    order.add(readsOlderFirst ? 1 : 0, newest);
     return order;
   }
 
@@ -56,24 +61,27 @@ final class ReadOrder {
    * Returns the snapshots that haven't been read for 30 days, and those with a defect. In one
    * queue, many of either kind would keep the other waiting.
    */
-  private static Stream<TrackedSnapshot> due(List<TrackedSnapshot> older, Instant now) {
+  private static Stream<TrackedSnapshot> snapshotsToReread(
+      List<TrackedSnapshot> olderSnapshots, Instant now) {
     List<TrackedSnapshot> longestUnreadFirst =
-        older.stream().sorted(Comparator.comparing(ReadOrder::lastRead)).toList();
+        olderSnapshots.stream().sorted(Comparator.comparing(ReadOrder::lastReadAt)).toList();
     List<TrackedSnapshot> retries =
         longestUnreadFirst.stream().filter(ReadOrder::hasDefect).limit(MAX_PER_QUEUE).toList();
-    Stream<TrackedSnapshot> routine =
+    Stream<TrackedSnapshot> routineReads =
         longestUnreadFirst.stream()
-            .filter(each -> !hasDefect(each) && !lastRead(each).plus(INTERVAL).isAfter(now))
+            .filter(snapshot ->
+                !hasDefect(snapshot)
+                    && !lastReadAt(snapshot).plus(VERIFICATION_INTERVAL).isAfter(now))
             .limit(MAX_PER_QUEUE);
-    return Stream.of(retries.stream().limit(1), routine, retries.stream().skip(1))
-        .flatMap(all -> all);
+    return Stream.of(retries.stream().limit(1), routineReads, retries.stream().skip(1))
+        .flatMap(queue -> queue);
   }
 
   private static boolean hasDefect(TrackedSnapshot tracked) {
     return tracked.audited().defect().isPresent();
   }
 
-  private static Instant lastRead(TrackedSnapshot tracked) {
+  private static Instant lastReadAt(TrackedSnapshot tracked) {
     AuditedSnapshot audited = tracked.audited();
     return audited.verifiedAt().orElse(audited.storedAt());
   }

@@ -7,7 +7,7 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
-import vaultsnapshot.lambda.audit.ReadBack.TrackedSnapshot;
+import vaultsnapshot.lambda.audit.ReadBackCheck.TrackedSnapshot;
 
 /**
  * Tests the KMS keys of the recent snapshots, by asking for their checksums in {@link
@@ -39,7 +39,7 @@ final class RecentKmsKeyCheck implements SharedPrefixCheck.Lookup {
         throw failure;
       }
       // The metadata doesn't need the key, so a refusal of this request has another cause.
-      Optional<BucketObject> stored = catalog.find(name);
+      Optional<BucketObject> storedObject = catalog.find(name);
       // With a snapshot as its subject, the problem would be new whenever that snapshot changes.
       problems.addFailure(
           ProblemCode.SNAPSHOT_UNREADABLE,
@@ -47,7 +47,7 @@ final class RecentKmsKeyCheck implements SharedPrefixCheck.Lookup {
           "At least one recent snapshot can't be read: ",
           failure);
       hasReported = true;
-      return stored;
+      return storedObject;
     }
   }
 
@@ -56,7 +56,7 @@ final class RecentKmsKeyCheck implements SharedPrefixCheck.Lookup {
     return name.equals(snapshots.getFirst().listed().name())
         || name.equals(snapshots.getLast().listed().name())
         || snapshots.stream()
-            .anyMatch(
-                each -> each.audited().defect().isPresent() && each.listed().name().equals(name));
+            .anyMatch(snapshot ->
+                snapshot.audited().defect().isPresent() && snapshot.listed().name().equals(name));
   }
 }

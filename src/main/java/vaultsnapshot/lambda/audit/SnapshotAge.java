@@ -10,7 +10,7 @@ import vaultsnapshot.core.text.RecordJson;
 /**
  * The age of the newest scheduled snapshot.
  *
- * @param cluster the name from {@code CLUSTER_NAME}
+ * @param cluster the name from {@code CLUSTER_NAME_PATTERN}
  * @param newest the newest scheduled snapshot; empty if the bucket contains none
  * @param now when the bucket was listed
  */
@@ -19,7 +19,7 @@ public record SnapshotAge(String cluster, Optional<Newest> newest, Instant now) 
    * The reported age if there is no snapshot: ten years, so that every alarm fires. An alarm may
    * ignore a missing value, and zero would look like a new snapshot.
    */
-  private static final Duration WITHOUT_SNAPSHOT = Duration.ofDays(3_650);
+  private static final Duration AGE_WITHOUT_SNAPSHOT = Duration.ofDays(3_650);
 
   public record Newest(String key, Instant takenAt) {}
 
@@ -27,7 +27,7 @@ public record SnapshotAge(String cluster, Optional<Newest> newest, Instant now) 
   public long seconds() {
     return newest
         .map(snapshot -> Math.max(0, Duration.between(snapshot.takenAt(), now).toSeconds()))
-        .orElse(WITHOUT_SNAPSHOT.toSeconds());
+        .orElse(AGE_WITHOUT_SNAPSHOT.toSeconds());
   }
 
   public String toJson() {

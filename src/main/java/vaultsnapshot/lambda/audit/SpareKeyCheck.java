@@ -35,27 +35,27 @@ final class SpareKeyCheck {
    * How long a missing spare key is reported. The warning must stop eventually, because users also
    * delete spare keys on purpose.
    */
-  private static final Duration REPORT_LOSS = Duration.ofDays(30);
+  private static final Duration LOSS_REPORTING_PERIOD = Duration.ofDays(30);
 
-  private static final String PURPOSE =
+  private static final String PURPOSE_MESSAGE =
       "Spare keys let you decrypt snapshots if Vault's auto-unseal KMS key is lost.";
 
-  private static final String RUN = "Run 'vault-snapshot spare-key'";
+  private static final String RUN_COMMAND_ADVICE = "Run 'vault-snapshot spare-key'";
 
-  private final SpareKeyStore folder;
+  private final SpareKeyStore store;
   private final ProblemList problems;
-  private final Map<String, AuditedSpareKey> known = new TreeMap<>();
-  private final List<SpareKey> intact = new ArrayList<>();
+  private final Map<String, AuditedSpareKey> recordEntries = new TreeMap<>();
+  private final List<SpareKey> intactKeys = new ArrayList<>();
 
   SpareKeyCheck(Bucket bucket, List<AuditedSpareKey> before, ProblemList problems) {
-    this.folder = new SpareKeyStore(bucket);
+    this.store = new SpareKeyStore(bucket);
     this.problems = problems;
-    before.forEach(spare -> known.put(spare.key(), spare));
+    before.forEach(spareKey -> recordEntries.put(spareKey.key(), spareKey));
   }
 
   /** Returns the spare keys to record for the next audit. */
-  List<AuditedSpareKey> known() {
-    return List.copyOf(known.values());
+  List<AuditedSpareKey> recordEntries() {
+    return List.copyOf(recordEntries.values());
   }
 
   /**
@@ -63,106 +63,116 @@ final class SpareKeyCheck {
    * that are missing, modified or about to expire.
    */
   void checkObjects(Instant now) throws InterruptedException {
-    Set<String> keys = new TreeSet<>(known.keySet());
-    problems.tryCheck(folder.prefix(), () -> keys.addAll(folder.list()));
-    for (String key : keys) {
+    Set<String> objectKeys = new TreeSet<>(recordEntries.keySet());
+    problems.tryCheck(store.prefix(), () -> objectKeys.addAll(store.list()));
+    for (String key : objectKeys) {
       problems.tryCheck(key, () -> checkObject(key, now));
     }
   }
 
   private void checkObject(String key, Instant now) throws IOException, InterruptedException {
-    Optional<AuditedSpareKey> before = Optional.ofNullable(known.get(key));
-    Optional<String> text = folder.readText(key);
+    Optional<AuditedSpareKey> before = Optional.ofNullable(recordEntries.get(key));
+    Optional<String> text = store.readText(key);
     if (text.isEmpty()) {
-      before.ifPresent(spare -> reportLoss(spare, now));
+      before.ifPresent(spareKey -> reportLoss(spareKey, now));
       return;
     }
     String sha256 = Sha256.hex(text.get().getBytes(StandardCharsets.UTF_8));
-    String expected = before.map(AuditedSpareKey::sha256).orElse(sha256);
-    known.put(key, new AuditedSpareKey(key, expected, Optional.empty()));
-    if (!sha256.equals(expected)) {
+    String expectedSha256 = before.map(AuditedSpareKey::sha256).orElse(sha256);
+    recordEntries.put(key, new AuditedSpareKey(key, expectedSha256, Optional.empty()));
+    if (!sha256.equals(expectedSha256)) {
       problems.add(
           ProblemCode.SPARE_KEY_CHANGED,
           key,
           List.of(sha256),
           "This spare key was changed after it was stored, and may no longer work. %s %s"
-              .formatted(PURPOSE, replacementAdvice(key)));
+              .formatted(PURPOSE_MESSAGE, replacementAdvice(key)));
       return;
     }
     try {
-      intact.add(SpareKey.fromJson(key, text.get()));
+      intactKeys.add(SpareKey.fromJson(key, text.get()));
     } catch (ExplainedException unreadable) {
-      known.remove(key);
+      recordEntries.remove(key);
       problems.add(ProblemCode.SPARE_KEY_UNREADABLE, key, unreadable.getMessage());
     }
-    Bucket bucket = folder.bucket();
-    if (bucket.readTags(key).containsKey(RetentionTier.TAG)) {
+    Bucket bucket = store.bucket();
+    if (bucket.readTags(key).containsKey(RetentionTier.TAG_KEY)) {
       problems.add(
           ProblemCode.SPARE_KEY_TAGGED,
           key,
           "S3 will delete this spare key, because it has the tag '%s'. %s To keep the file, remove the tag: aws s3api delete-object-tagging --bucket %s --key %s"
-              .formatted(RetentionTier.TAG, PURPOSE, bucket.settings().bucket(), shellKey(key)));
+              .formatted(
+                  RetentionTier.TAG_KEY,
+                  PURPOSE_MESSAGE,
+                  bucket.settings().bucket(),
+                  quotedObjectKey(key)));
     }
     if (bucket.head(key).flatMap(BucketObject::replicationStatus).equals(Optional.of("FAILED"))) {
       problems.add(
           ProblemCode.SPARE_KEY_NOT_REPLICATED,
           key,
           "S3 failed to copy this spare key to the replica bucket and won't try again. %s Check the replica bucket's policy, versioning and KMS key, then copy the object with S3 Batch Replication (docs/setup/replica.md)."
-              .formatted(PURPOSE));
+              .formatted(PURPOSE_MESSAGE));
     }
   }
 
-  private void reportLoss(AuditedSpareKey spare, Instant now) {
-    Instant since = spare.missingSince().orElse(now);
-    if (since.plus(REPORT_LOSS).isBefore(now)) {
-      known.remove(spare.key());
+  private void reportLoss(AuditedSpareKey spareKey, Instant now) {
+    Instant missingSince = spareKey.missingSince().orElse(now);
+    if (missingSince.plus(LOSS_REPORTING_PERIOD).isBefore(now)) {
+      recordEntries.remove(spareKey.key());
       return;
     }
-    known.put(spare.key(), new AuditedSpareKey(spare.key(), spare.sha256(), Optional.of(since)));
+    recordEntries.put(
+        spareKey.key(),
+        new AuditedSpareKey(spareKey.key(), spareKey.sha256(), Optional.of(missingSince)));
     problems.add(
         ProblemCode.SPARE_KEY_MISSING,
-        spare.key(),
+        spareKey.key(),
         "This spare key is gone from the bucket. %s If you deleted it on purpose, ignore this warning, which stops after %d days. Otherwise, replace it. %s"
-            .formatted(PURPOSE, REPORT_LOSS.toDays(), replacementAdvice(spare.key())));
+            .formatted(
+                PURPOSE_MESSAGE,
+                LOSS_REPORTING_PERIOD.toDays(),
+                replacementAdvice(spareKey.key())));
   }
 
   private String replacementAdvice(String key) {
     return "%s to create a new one. Older snapshots may still need the original, so also download it from the S3 version history. To find it, run: aws s3api list-object-versions --bucket %s --prefix %s"
-        .formatted(RUN, folder.bucket().settings().bucket(), shellKey(key));
+        .formatted(RUN_COMMAND_ADVICE, store.bucket().settings().bucket(), quotedObjectKey(key));
   }
 
-  private String shellKey(String key) {
-    return Printable.shellWord(folder.bucket().settings().fullKey(key));
+  private String quotedObjectKey(String key) {
+    return Printable.shellWord(store.bucket().settings().fullKey(key));
   }
 
   /**
    * Reports a problem if no spare key matches the newest snapshot's KMS key, root key and recovery
    * keys.
    */
-  void checkMatchesNewestSnapshot(SealFingerprint newest) {
+  void checkMatchesNewestSnapshot(SealFingerprint newestSeal) {
     // Skip the check if there is no intact spare key to compare, or if the cluster no longer uses
     // the AWS KMS seal and so needs none.
-    if (intact.isEmpty() || newest.kmsKeyArn().isEmpty()) {
+    if (intactKeys.isEmpty() || newestSeal.kmsKeyArn().isEmpty()) {
       return;
     }
-    List<SpareKey> sameRootKey =
-        intact.stream()
-            .filter(spare -> spare.isFor(newest.kmsKeyArn().get()))
-            .filter(spare -> spare.rootKeyEntrySha256().equals(newest.rootKeySha256()))
+    List<SpareKey> keysForRootKey =
+        intactKeys.stream()
+            .filter(spareKey -> spareKey.isForKmsKey(newestSeal.kmsKeyArn().get()))
+            .filter(spareKey -> spareKey.rootKeyEntrySha256().equals(newestSeal.rootKeySha256()))
             .toList();
-    if (sameRootKey.isEmpty()) {
+    if (keysForRootKey.isEmpty()) {
       problems.add(
           ProblemCode.ROOT_KEY_CHANGED,
-          folder.prefix(),
+          store.prefix(),
           "You need a new spare key, because the cluster's root key or KMS key has changed. %s %s now to protect new snapshots. Keep the old spare keys for older snapshots."
-              .formatted(PURPOSE, RUN));
-    } else if (sameRootKey.stream()
-        .noneMatch(spare -> spare.recoveryKeyEntrySha256().equals(newest.recoveryKeySha256()))) {
+              .formatted(PURPOSE_MESSAGE, RUN_COMMAND_ADVICE));
+    } else if (keysForRootKey.stream()
+        .noneMatch(
+            spareKey -> spareKey.recoveryKeyEntrySha256().equals(newestSeal.recoveryKeySha256()))) {
       problems.add(
           ProblemCode.RECOVERY_KEYS_CHANGED,
-          folder.prefix(),
+          store.prefix(),
           "Create a new spare key, because the cluster's recovery keys may have changed, and the existing spare key works only with the old ones. %s %s now, and enter the current recovery keys."
-              .formatted(PURPOSE, RUN));
+              .formatted(PURPOSE_MESSAGE, RUN_COMMAND_ADVICE));
     }
   }
 }

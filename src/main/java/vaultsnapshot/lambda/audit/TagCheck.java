@@ -23,7 +23,7 @@ import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
-import vaultsnapshot.lambda.audit.ReadBack.TrackedSnapshot;
+import vaultsnapshot.lambda.audit.ReadBackCheck.TrackedSnapshot;
 
 /**
  * Reads the tags of the snapshots whose retention period ends before the next audit. It records
@@ -49,11 +49,11 @@ final class TagCheck {
   /** After how many failed checks the rest is postponed, because each is a problem of its own. */
   private static final int MAX_FAILURES = 100;
 
-  private static final int MAX_NAMED = 5;
+  private static final int MAX_KEYS_IN_MESSAGE = 5;
 
   private final SnapshotCatalog catalog;
   private final SnapshotListing listing;
-  private final RetentionDays days;
+  private final RetentionDays retentionDays;
   private final SnapshotExpiry expiry;
   private final RetentionHistory history;
   private final Instant now;
@@ -66,10 +66,10 @@ final class TagCheck {
   private final Map<String, AuditedSnapshot> entries = new HashMap<>();
 
   /** The S3 keys of the overdue snapshots that lack the expiry tag. */
-  private final List<String> untagged = new ArrayList<>();
+  private final List<String> untaggedKeys = new ArrayList<>();
 
   /** The number of failed checks in both queues, for {@link #MAX_FAILURES}. */
-  private int failures;
+  private int failureCount;
 
   TagCheck(
       SnapshotCatalog catalog,
@@ -79,8 +79,8 @@ final class TagCheck {
       Log log) {
     this.catalog = catalog;
     this.listing = listing;
-    this.days = catalog.bucket().settings().retentionDays().orElseThrow();
-    this.expiry = new SnapshotExpiry(catalog, listing, days);
+    this.retentionDays = catalog.bucket().settings().retentionDays().orElseThrow();
+    this.expiry = new SnapshotExpiry(catalog, listing, retentionDays);
     this.history = new RetentionHistory(catalog, listing);
     this.now = now;
     this.problems = problems;
@@ -89,30 +89,31 @@ final class TagCheck {
 
   /** Checks the tags, and returns the same snapshots with the tags to record. Call it only once. */
   List<TrackedSnapshot> run(List<TrackedSnapshot> snapshots) throws InterruptedException {
-    snapshots.forEach(each -> entries.put(each.audited().key(), each.audited()));
+    snapshots.forEach(snapshot -> entries.put(snapshot.audited().key(), snapshot.audited()));
 
-    List<RetentionPeriod> expiring = expiry.expiredBy(nextAudit());
-    expiring.forEach(this::assumeExpiryTagUntilRead);
-    List<RetentionPeriod> queue = expiring.stream().sorted(this::compareReadOrder).toList();
-    int postponed = checkInTurn(queue, this::checkExpiring);
-    postponed += checkInTurn(noLongerExpiring(), this::checkNoLongerExpiring);
+    List<RetentionPeriod> expiringPeriods = expiry.periodsExpiredBy(nextAuditTime());
+    expiringPeriods.forEach(this::assumeExpiryTagUntilRead);
+    List<RetentionPeriod> queue = expiringPeriods.stream().sorted(this::compareReadOrder).toList();
+    int postponedCount = checkUpToLimit(queue, this::checkExpiring);
+    postponedCount += checkUpToLimit(periodsNoLongerExpiring(), this::checkNoLongerExpiring);
 
     reportUntagged();
-    if (postponed > 0) {
-      log.info("The next audits will read the tags of more snapshots", field("count", postponed));
+    if (postponedCount > 0) {
+      log.info(
+          "The next audits will read the tags of more snapshots", field("count", postponedCount));
     }
     return snapshots.stream()
-        .map(each ->
+        .map(snapshot ->
             new TrackedSnapshot(
-                each.listed(), Objects.requireNonNull(entries.get(each.audited().key()))))
+                snapshot.listed(), Objects.requireNonNull(entries.get(snapshot.audited().key()))))
         .toList();
   }
 
   /** Keeps the expiry of a snapshot from raising an alarm if its tag's turn doesn't come. */
   private void assumeExpiryTagUntilRead(RetentionPeriod period) {
-    AuditedSnapshot entry = entry(period);
+    AuditedSnapshot entry = entryFor(period);
     if (entry.tag().isEmpty()) {
-      put(entry.withTag(Optional.of(period.expiryTag()), entry.tagReadAt()));
+      putEntry(entry.withTag(Optional.of(period.expiryTag()), entry.tagReadAt()));
     }
   }
 
@@ -121,8 +122,8 @@ final class TagCheck {
    * Among those that one audit has read, the longest expired come first, as they may be overdue.
    */
   private int compareReadOrder(RetentionPeriod one, RetentionPeriod other) {
-    TagReadStatus status = TagReadStatus.of(entry(one));
-    TagReadStatus otherStatus = TagReadStatus.of(entry(other));
+    TagReadStatus status = TagReadStatus.of(entryFor(one));
+    TagReadStatus otherStatus = TagReadStatus.of(entryFor(other));
     if (status != otherStatus) {
       return status.compareTo(otherStatus);
     }
@@ -130,7 +131,8 @@ final class TagCheck {
       case HAD_PROBLEM -> one.end().compareTo(other.end());
       case NEVER_READ -> 0;
       case READ ->
-          Comparator.comparing((RetentionPeriod period) -> entry(period).tagReadAt().orElseThrow())
+          Comparator.comparing(
+                  (RetentionPeriod period) -> entryFor(period).tagReadAt().orElseThrow())
               .thenComparing(RetentionPeriod::end)
               .compare(one, other);
     };
@@ -141,27 +143,27 @@ final class TagCheck {
   }
 
   /** Checks the start of the queue, and returns how many snapshots are left to later audits. */
-  private int checkInTurn(List<RetentionPeriod> queue, Check check) throws InterruptedException {
+  private int checkUpToLimit(List<RetentionPeriod> queue, Check check) throws InterruptedException {
     int limit =
         Math.clamp(BASE_READS_PER_AUDIT * backupsPerDay() / 24, BASE_READS_PER_AUDIT, MAX_READS);
-    int checked = 0;
+    int checkedCount = 0;
     for (RetentionPeriod period : queue) {
-      if (checked == limit || failures == MAX_FAILURES) {
+      if (checkedCount == limit || failureCount == MAX_FAILURES) {
         break;
       }
       if (!problems.tryCheck(period.name().key(), () -> check.run(period))) {
-        failures++;
-        readFirstNextTime(period);
+        failureCount++;
+        prioritizeForNextAudit(period);
       }
-      checked++;
+      checkedCount++;
     }
-    return queue.size() - checked;
+    return queue.size() - checkedCount;
   }
 
   private long backupsPerDay() {
-    Instant dayAgo = listing.newestTime().minus(Duration.ofDays(1));
-    return listing.scheduledOrElseAll().stream()
-        .filter(each -> each.storedAt().isAfter(dayAgo))
+    Instant dayAgo = listing.lastStoredAt().minus(Duration.ofDays(1));
+    return listing.scheduledOrElseManual().stream()
+        .filter(snapshot -> snapshot.storedAt().isAfter(dayAgo))
         .count();
   }
 
@@ -171,20 +173,20 @@ final class TagCheck {
       recordRead(period, tag);
       return;
     }
-    Optional<Instant> end = expiry.findExpiryTime(period, tag);
-    if (end.isEmpty()) {
+    Optional<Instant> expiryTime = expiry.findExpiryTime(period, tag);
+    if (expiryTime.isEmpty()) {
       // The snapshot or an adjacent one can't be read, perhaps because S3 has just expired it. That
       // is no reason to record this snapshot as kept, so use its current or last known tag.
-      recordRead(period, tag.or(entry(period)::tag));
+      recordRead(period, tag.or(entryFor(period)::tag));
       return;
     }
 
     String predictedTag =
-        end.get().isAfter(nextAudit())
-            ? RetentionTag.valueToKeepUntil(end.get())
+        expiryTime.get().isAfter(nextAuditTime())
+            ? RetentionTag.valueToKeepUntil(expiryTime.get())
             : period.expiryTag();
     recordRead(period, Optional.of(predictedTag));
-    if (isOverdue(end.get())) {
+    if (isOverdue(expiryTime.get())) {
       reportOverdue(period);
     }
   }
@@ -193,16 +195,16 @@ final class TagCheck {
    * Returns whether backups have had a few days to tag a snapshot. They need that time to catch up
    * after an outage or a change of the retention settings.
    */
-  private boolean isOverdue(Instant end) throws IOException, InterruptedException {
-    Instant backupDaysAgo =
-        listing.newestTimeUpTo(listing.newestTime().minus(SnapshotExpiry.MAX_DELETION_LAG));
-    return end.isBefore(backupDaysAgo) && hasCurrentSettingAppliedSince(backupDaysAgo);
+  private boolean isOverdue(Instant expiryTime) throws IOException, InterruptedException {
+    Instant overdueCutoff =
+        listing.lastStoredAtUpTo(listing.lastStoredAt().minus(SnapshotExpiry.MAX_DELETION_LAG));
+    return expiryTime.isBefore(overdueCutoff) && hasCurrentSettingAppliedSince(overdueCutoff);
   }
 
   private boolean hasCurrentSettingAppliedSince(Instant time)
       throws IOException, InterruptedException {
     return history.findPendingDecreases().isEmpty()
-        && history.periodsAt(time).orElse(days).equals(days);
+        && history.readEffectiveRetentionAt(time).orElse(retentionDays).equals(retentionDays);
   }
 
   /**
@@ -211,18 +213,18 @@ final class TagCheck {
    * the shared problem, it would hide a later denial of all tagging.
    */
   private void reportOverdue(RetentionPeriod period) throws IOException, InterruptedException {
-    if (RetentionTag.KEPT.equals(
-        catalog.bucket().readTags(period.name().receiptKey()).get(RetentionTier.TAG))) {
+    if (RetentionTag.KEEP_FOREVER_VALUE.equals(
+        catalog.bucket().readTags(period.name().receiptKey()).get(RetentionTier.TAG_KEY))) {
       problems.add(
           ProblemCode.TAG_MISSING,
           period.name().key(),
           "This snapshot should have expired, but the function can't tag it for expiration while its receipt has retention=kept. Remove that tag, or keep the snapshot too (see \"Stop keeping a snapshot\" in docs/operate/retention.md).");
-      readFirstNextTime(period);
+      prioritizeForNextAudit(period);
       return;
     }
-    untagged.add(period.name().key());
-    if (untagged.size() <= MAX_NAMED) {
-      readFirstNextTime(period);
+    untaggedKeys.add(period.name().key());
+    if (untaggedKeys.size() <= MAX_KEYS_IN_MESSAGE) {
+      prioritizeForNextAudit(period);
     }
   }
 
@@ -231,14 +233,14 @@ final class TagCheck {
    * that identify it, because more snapshots become overdue every day while it lasts.
    */
   private void reportUntagged() {
-    if (!untagged.isEmpty()) {
+    if (!untaggedKeys.isEmpty()) {
       problems.add(
           ProblemCode.TAG_MISSING,
           catalog.keyPrefix(),
           "Some snapshots should have expired, but lack the tag 'retention', which S3's lifecycle rules need to delete them: %s%s. The next backup should add the tag. If this warning repeats tomorrow, look for a denied PutObjectTagging in the snapshot function's log."
               .formatted(
-                  String.join(", ", untagged.stream().limit(MAX_NAMED).toList()),
-                  untagged.size() > MAX_NAMED ? " and others" : ""));
+                  String.join(", ", untaggedKeys.stream().limit(MAX_KEYS_IN_MESSAGE).toList()),
+                  untaggedKeys.size() > MAX_KEYS_IN_MESSAGE ? " and others" : ""));
     }
   }
 
@@ -246,9 +248,9 @@ final class TagCheck {
    * Returns snapshots that an audit recorded as expiring before RetentionDays was raised again, the
    * long-term ones first. Unless the record is corrected, their deletion would pass for an expiry.
    */
-  private List<RetentionPeriod> noLongerExpiring() {
-    return Retention.periodsOf(listing.snapshots(), days).stream()
-        .filter(period -> period.end().isAfter(nextAudit()))
+  private List<RetentionPeriod> periodsNoLongerExpiring() {
+    return Retention.periodsOf(listing.snapshots(), retentionDays).stream()
+        .filter(period -> period.end().isAfter(nextAuditTime()))
         .filter(this::isRecordedAsExpiring)
         .sorted(
             Comparator.comparing((RetentionPeriod period) -> !period.isLongTerm())
@@ -258,7 +260,7 @@ final class TagCheck {
 
   /** The expiry tag of every scheduled snapshot is {@code hourly}, whatever its tier. */
   private boolean isRecordedAsExpiring(RetentionPeriod period) {
-    return entry(period).tag().equals(Optional.of(RetentionTier.HOURLY.tagValue()));
+    return entryFor(period).tag().equals(Optional.of(RetentionTier.HOURLY.tagValue()));
   }
 
   private void checkNoLongerExpiring(RetentionPeriod period)
@@ -268,33 +270,33 @@ final class TagCheck {
         period.isExpiredByTag(catalog.readRetentionTag(period.name()))
             || catalog.find(period.name()).isEmpty();
     if (expiresAnyway) {
-      recordRead(period, entry(period).tag());
+      recordRead(period, entryFor(period).tag());
     } else {
       forgetTag(period);
     }
   }
 
   private void recordRead(RetentionPeriod period, Optional<String> tag) {
-    put(entry(period).withTag(tag, Optional.of(now)));
+    putEntry(entryFor(period).withTag(tag, Optional.of(now)));
   }
 
   private void forgetTag(RetentionPeriod period) {
-    put(entry(period).withTag(Optional.empty(), Optional.empty()));
+    putEntry(entryFor(period).withTag(Optional.empty(), Optional.empty()));
   }
 
-  private void readFirstNextTime(RetentionPeriod period) {
-    put(TagReadStatus.withProblem(entry(period)));
+  private void prioritizeForNextAudit(RetentionPeriod period) {
+    putEntry(TagReadStatus.withProblem(entryFor(period)));
   }
 
-  private void put(AuditedSnapshot entry) {
+  private void putEntry(AuditedSnapshot entry) {
     entries.put(entry.key(), entry);
   }
 
-  private AuditedSnapshot entry(RetentionPeriod period) {
+  private AuditedSnapshot entryFor(RetentionPeriod period) {
     return Objects.requireNonNull(entries.get(period.name().key()));
   }
 
-  private Instant nextAudit() {
-    return now.plus(RetentionCheck.BETWEEN_AUDITS);
+  private Instant nextAuditTime() {
+    return now.plus(RetentionCheck.AUDIT_INTERVAL);
   }
 }

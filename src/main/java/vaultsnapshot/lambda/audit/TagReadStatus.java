@@ -12,17 +12,17 @@ enum TagReadStatus {
   READ;
 
   /** The audit's record has no field for the status, so this read time stands for a problem. */
-  private static final Instant STORED_FOR_PROBLEM = Instant.EPOCH;
+  private static final Instant PROBLEM_MARKER_TIME = Instant.EPOCH;
 
   static TagReadStatus of(AuditedSnapshot snapshot) {
     if (snapshot.tagReadAt().isEmpty()) {
       return NEVER_READ;
     }
-    return snapshot.tagReadAt().get().equals(STORED_FOR_PROBLEM) ? HAD_PROBLEM : READ;
+    return snapshot.tagReadAt().get().equals(PROBLEM_MARKER_TIME) ? HAD_PROBLEM : READ;
   }
 
   /** Returns the same entry with the status {@link #HAD_PROBLEM}. */
   static AuditedSnapshot withProblem(AuditedSnapshot snapshot) {
-    return snapshot.withTag(snapshot.tag(), Optional.of(STORED_FOR_PROBLEM));
+    return snapshot.withTag(snapshot.tag(), Optional.of(PROBLEM_MARKER_TIME));
   }
 }

@@ -33,7 +33,7 @@ public record BucketCheck(Bucket bucket) {
       " If the stack created the bucket, deploy the current template, and revert any changes made outside the stack. CloudFormation's drift detection lists them. If you use your own bucket, configure it as docs/setup/existing-bucket.md describes.";
 
   /** The minimum number of days in which a deleted or expired snapshot can be undeleted. */
-  private static final int NONCURRENT_DAYS = 7;
+  private static final int MIN_NONCURRENT_DAYS = 7;
 
   /**
    * The result of one check.
@@ -49,33 +49,35 @@ public record BucketCheck(Bucket bucket) {
     }
   }
 
-  public List<SetupReport.Check> checks() throws InterruptedException {
-    return findings().stream().map(BucketFinding::check).toList();
+  public List<SetupReport.Check> runChecks() throws InterruptedException {
+    return collectFindings().stream().map(BucketFinding::check).toList();
   }
 
-  public List<BucketFinding> findings() throws InterruptedException {
+  public List<BucketFinding> collectFindings() throws InterruptedException {
     return List.of(
-        check("bucket: versions", () -> checkVersioning(bucket.configuration().isVersioned())),
-        check(
+        runCheck("bucket: versions", () -> checkVersioning(bucket.configuration().isVersioned())),
+        runCheck(
             "bucket: public access",
             () -> checkPublicAccess(bucket.configuration().isPublicAccessBlocked())),
-        check("bucket: lifecycle", () -> checkLifecycle(bucket.configuration().readLifecycle())),
-        check("bucket: policy", () -> checkPolicy(bucket.configuration().readPolicy())));
+        runCheck(
+            "bucket: lifecycle", () -> checkLifecycle(bucket.configuration().readLifecycleRules())),
+        runCheck("bucket: policy", () -> checkPolicy(bucket.configuration().readPolicy())));
   }
 
-  private static BucketFinding check(String name, Task<Assessment> check)
+  private static BucketFinding runCheck(String name, Task<Assessment> check)
       throws InterruptedException {
     Assessment found;
     try {
       found = check.run();
     } catch (IOException failure) {
-      boolean harmless =
-          failure instanceof BucketException s3 && (s3.canRetry() || s3.isUnsupported());
+      boolean isHarmless =
+          failure instanceof BucketException bucketFailure
+              && (bucketFailure.canRetry() || bucketFailure.isUnsupported());
       found =
           new Assessment(
-              harmless ? WARNING : FAILED,
+              isHarmless ? WARNING : FAILED,
               "The setting couldn't be read: " + failure.getMessage(),
-              List.of(harmless ? "unavailable" : "refused"));
+              List.of(isHarmless ? "unavailable" : "refused"));
     }
     return new BucketFinding(
         new SetupReport.Check(name, found.result(), found.text()), List.copyOf(found.facts()));
@@ -95,23 +97,23 @@ public record BucketCheck(Bucket bucket) {
             WARNING, "S3's Block Public Access is off. Turn on all four settings.", List.of("off"));
   }
 
-  private Assessment checkLifecycle(List<LifecycleRule> all) {
+  private Assessment checkLifecycle(List<LifecycleRule> allRules) {
     List<LifecycleRule> rules =
-        all.stream()
-            .filter(rule -> rule.enabled() && rule.appliesTo(bucket.settings().keyPrefix()))
+        allRules.stream()
+            .filter(rule -> rule.enabled() && rule.overlapsPrefix(bucket.settings().keyPrefix()))
             .toList();
     // A rule that deletes only noncurrent versions is dangerous too. A DELETE without a version ID
     // makes the newest snapshot a noncurrent version, which must stay so that you can undelete it.
     List<LifecycleRule> harmful =
         rules.stream()
-            .filter(rule -> rule.removesVersions() || rule.archives())
-            .filter(rule -> !rule.tags().containsKey(RetentionTier.TAG))
+            .filter(rule -> rule.expiresAnyVersions() || rule.archivesObjects())
+            .filter(rule -> !rule.tags().containsKey(RetentionTier.TAG_KEY))
             .toList();
     Map<String, List<String>> idsByHarm =
         harmful.stream()
             .collect(
                 Collectors.groupingBy(
-                    BucketCheck::harm,
+                    BucketCheck::describeHarm,
                     TreeMap::new,
                     Collectors.mapping(LifecycleRule::id, Collectors.toList())));
     if (!idsByHarm.isEmpty()) {
@@ -121,10 +123,10 @@ public record BucketCheck(Bucket bucket) {
       return new Assessment(
           FAILED,
           "%s Restrict these rules to objects with the tag '%s', which the function adds only to snapshots that may expire. Or limit them to a prefix without snapshots."
-              .formatted(String.join(" ", reasons), RetentionTier.TAG),
-          harmful.stream().map(BucketCheck::fact).toList());
+              .formatted(String.join(" ", reasons), RetentionTier.TAG_KEY),
+          harmful.stream().map(BucketCheck::harmFact).toList());
     }
-    Map<String, String> differences = differences(rules);
+    Map<String, String> differences = differencesFromTemplate(rules);
     return differences.isEmpty()
         ? Assessment.passed("Lifecycle rules delete old snapshots and keep the newest.")
         : new Assessment(
@@ -134,13 +136,14 @@ public record BucketCheck(Bucket bucket) {
             differences.keySet());
   }
 
-  private static String fact(LifecycleRule harmful) {
-    String versions = harmful.expiresCurrent() || harmful.archives() ? "current" : "noncurrent";
+  private static String harmFact(LifecycleRule harmful) {
+    String versions =
+        harmful.expiresCurrentVersions() || harmful.archivesObjects() ? "current" : "noncurrent";
     return "removes-%s:%s:%s".formatted(versions, harmful.id(), new TreeMap<>(harmful.tags()));
   }
 
   /** Says what a rule that ignores the retention tag would do, worded to follow "would". */
-  private static String harm(LifecycleRule rule) {
+  private static String describeHarm(LifecycleRule rule) {
     String tags =
         rule.tags().entrySet().stream()
             .map(tag -> tag.getKey() + "=" + tag.getValue())
@@ -148,23 +151,23 @@ public record BucketCheck(Bucket bucket) {
             .collect(Collectors.joining(" and "));
     String snapshots =
         tags.isEmpty() ? "even your newest snapshots" : "any snapshot tagged " + tags;
-    return rule.expiresCurrent() || rule.archives()
+    return rule.expiresCurrentVersions() || rule.archivesObjects()
         ? "delete or archive " + snapshots
         : "expire noncurrent versions, which you need to undelete "
             + (tags.isEmpty() ? "a snapshot" : snapshots);
   }
 
   /** Returns the text of each difference from the template's rules, by its fact. */
-  private Map<String, String> differences(List<LifecycleRule> rules) {
+  private Map<String, String> differencesFromTemplate(List<LifecycleRule> rules) {
     Map<String, String> differences = new LinkedHashMap<>();
     Optional<RetentionDays> days = bucket.settings().retentionDays();
     for (RetentionTier tier : RetentionTier.values()) {
-      List<LifecycleRule> own =
+      List<LifecycleRule> tierRules =
           rules.stream()
-              .filter(rule -> rule.tags().equals(Map.of(RetentionTier.TAG, tier.tagValue())))
+              .filter(rule -> rule.tags().equals(Map.of(RetentionTier.TAG_KEY, tier.tagValue())))
               .toList();
-      Optional<Integer> found = shortest(own, LifecycleRule::expirationDays);
-      Optional<Integer> expected = days.map(tier::days).or(() -> found);
+      Optional<Integer> found = shortestDays(tierRules, LifecycleRule::expirationDays);
+      Optional<Integer> expectedDays = days.map(tier::daysToKeep).or(() -> found);
       if (found.isEmpty()) {
         // Require a rule only for the hourly and manual tags. Only earlier versions of the function
         // set the other tiers' tags.
@@ -173,40 +176,41 @@ public record BucketCheck(Bucket bucket) {
               "no-expiration:" + tier.tagValue(),
               "no rule expires " + tier.tagValue() + " snapshots");
         }
-      } else if (!found.equals(expected)) {
+      } else if (!found.equals(expectedDays)) {
         differences.put(
             "expiration-days:" + tier.tagValue() + ":" + found.get(),
             "%s snapshots expire after %s days, expected %s"
-                .formatted(tier.tagValue(), found.get(), expected.orElseThrow()));
+                .formatted(tier.tagValue(), found.get(), expectedDays.orElseThrow()));
       }
-      if (found.isPresent() && !coverAll(own, LifecycleRule::expirationDays)) {
+      if (found.isPresent() && !anyCoversPrefix(tierRules, LifecycleRule::expirationDays)) {
         differences.put(
             "partial-expiration:" + tier.tagValue(),
             "only some " + tier.tagValue() + " snapshots expire");
-      } else if (found.isPresent() && !coverAll(own, LifecycleRule::noncurrentDays)) {
+      } else if (found.isPresent() && !anyCoversPrefix(tierRules, LifecycleRule::noncurrentDays)) {
         differences.put(
             "no-noncurrent-expiration:" + tier.tagValue(),
             "no NoncurrentVersionExpiration rule covers all %s snapshots, so S3 keeps deleted versions forever"
                 .formatted(tier.tagValue()));
       }
     }
-    shortest(rules, LifecycleRule::noncurrentDays)
-        .filter(kept -> kept < NONCURRENT_DAYS)
-        .ifPresent(kept ->
+    shortestDays(rules, LifecycleRule::noncurrentDays)
+        .filter(noncurrentDays -> noncurrentDays < MIN_NONCURRENT_DAYS)
+        .ifPresent(noncurrentDays ->
             differences.put(
-                "noncurrent-days:" + kept,
+                "noncurrent-days:" + noncurrentDays,
                 "NoncurrentDays is %d, but must be at least %d to give you time to undelete a snapshot"
-                    .formatted(kept, NONCURRENT_DAYS)));
+                    .formatted(noncurrentDays, MIN_NONCURRENT_DAYS)));
     rules.stream()
         .filter(rule ->
-            rule.removesVersions()
-                && !RetentionTier.isExpiryTagValue(rule.tags().getOrDefault(RetentionTier.TAG, "")))
+            rule.expiresAnyVersions()
+                && !RetentionTier.isExpiryTagValue(
+                    rule.tags().getOrDefault(RetentionTier.TAG_KEY, "")))
         .forEach(rule ->
             differences.put(
                 "removes-kept:" + rule.id(),
                 "the lifecycle rule '%s' deletes snapshots that you tagged to be kept"
                     .formatted(rule.id())));
-    if (!coverAll(rules, LifecycleRule::abortDays)) {
+    if (!anyCoversPrefix(rules, LifecycleRule::abortUploadDays)) {
       differences.put(
           "no-abort",
           "no AbortIncompleteMultipartUpload, so you pay for incomplete uploads from failed runs");
@@ -214,7 +218,7 @@ public record BucketCheck(Bucket bucket) {
     return differences;
   }
 
-  private static Optional<Integer> shortest(
+  private static Optional<Integer> shortestDays(
       List<LifecycleRule> rules, Function<LifecycleRule, Optional<Integer>> days) {
     return rules.stream().flatMap(rule -> days.apply(rule).stream()).min(Integer::compareTo);
   }
@@ -223,59 +227,63 @@ public record BucketCheck(Bucket bucket) {
    * Returns whether one of the lifecycle rules covers the cluster's whole S3 prefix, and has the
    * action whose number of days {@code days} reads.
    */
-  private boolean coverAll(
+  private boolean anyCoversPrefix(
       List<LifecycleRule> rules, Function<LifecycleRule, Optional<Integer>> days) {
     return rules.stream()
-        .anyMatch(
-            rule -> rule.covers(bucket.settings().keyPrefix()) && days.apply(rule).isPresent());
+        .anyMatch(rule ->
+            rule.coversPrefix(bucket.settings().keyPrefix()) && days.apply(rule).isPresent());
   }
 
   private Assessment checkPolicy(Optional<String> json) {
     BucketPolicy policy = BucketPolicy.parse(json);
-    Map<String, String> unproven = missingDenials(policy);
-    if (unproven.isEmpty()) {
+    Map<String, String> unprovenDenials = missingDenials(policy);
+    if (unprovenDenials.isEmpty()) {
       return Assessment.passed("The bucket policy protects the snapshots.");
     }
-    Collection<String> absent = missingDenials(policy.assumingUnknownConditionsHold()).values();
-    List<String> unconfirmed =
-        unproven.values().stream().filter(denial -> !absent.contains(denial)).toList();
+    Collection<String> absentDenials =
+        missingDenials(policy.assumingUnknownConditionsHold()).values();
+    List<String> unconfirmedDenials =
+        unprovenDenials.values().stream()
+            .filter(denial -> !absentDenials.contains(denial))
+            .toList();
     List<String> sentences = new ArrayList<>();
-    if (!absent.isEmpty()) {
-      sentences.add("The bucket policy doesn't deny " + String.join(" or ", absent) + ".");
+    if (!absentDenials.isEmpty()) {
+      sentences.add("The bucket policy doesn't deny " + String.join(" or ", absentDenials) + ".");
     }
-    if (!unconfirmed.isEmpty()) {
+    if (!unconfirmedDenials.isEmpty()) {
       sentences.add(
           "This check can't confirm that the bucket policy denies %s. The statement is missing, has a condition that the check can't evaluate, or exempts every role or user, as role/* in AdministratorArns does."
-              .formatted(String.join(" or ", unconfirmed)));
+              .formatted(String.join(" or ", unconfirmedDenials)));
     }
-    return new Assessment(WARNING, String.join(" ", sentences) + HOW_TO_FIX, unproven.keySet());
+    return new Assessment(
+        WARNING, String.join(" ", sentences) + HOW_TO_FIX, unprovenDenials.keySet());
   }
 
   /** Returns the text of each denial that the policy lacks, by its fact. */
   private Map<String, String> missingDenials(BucketPolicy policy) {
     StorageSettings settings = bucket.settings();
-    String arn = "s3:::" + settings.bucket();
-    String snapshot = arn + "/" + settings.keyPrefix() + "20261122T020000Z.snap";
-    Map<String, String> missing = new LinkedHashMap<>();
-    if (!policy.deniesPlainHttp("s3:GetObject", snapshot)
-        || !policy.deniesPlainHttp("s3:PutObject", snapshot)) {
-      missing.put("plain-http", "unencrypted (non-TLS) requests");
+    String bucketArn = "s3:::" + settings.bucket();
+    String snapshotArn = bucketArn + "/" + settings.keyPrefix() + "20261122T020000Z.snap";
+    Map<String, String> textsByFact = new LinkedHashMap<>();
+    if (!policy.deniesPlainHttp("s3:GetObject", snapshotArn)
+        || !policy.deniesPlainHttp("s3:PutObject", snapshotArn)) {
+      textsByFact.put("plain-http", "unencrypted (non-TLS) requests");
     }
-    if (!policy.deniesOverwriting(snapshot)) {
-      missing.put("overwriting", "overwriting snapshots");
+    if (!policy.deniesOverwriting(snapshotArn)) {
+      textsByFact.put("overwriting", "overwriting snapshots");
     }
     if (settings.onlyAdministratorsDelete()
-        && !(policy.denies("s3:DeleteObjectVersion", snapshot)
-            && policy.denies("s3:PutObjectTagging", snapshot)
-            && policy.denies("s3:PutLifecycleConfiguration", arn))) {
-      missing.put(
+        && !(policy.denies("s3:DeleteObjectVersion", snapshotArn)
+            && policy.denies("s3:PutObjectTagging", snapshotArn)
+            && policy.denies("s3:PutLifecycleConfiguration", bucketArn))) {
+      textsByFact.put(
           "deletion",
           "deletion by principals that aren't in the stack parameter AdministratorArns");
     } else if (settings.onlyAdministratorsDelete()
-        && !(policy.denies("s3:DeleteObjectTagging", snapshot)
-            && policy.denies("s3:DeleteObjectVersionTagging", snapshot))) {
-      missing.put("tag-removal", "removal of retention tags by non-administrators");
+        && !(policy.denies("s3:DeleteObjectTagging", snapshotArn)
+            && policy.denies("s3:DeleteObjectVersionTagging", snapshotArn))) {
+      textsByFact.put("tag-removal", "removal of retention tags by non-administrators");
     }
-    return missing;
+    return textsByFact;
   }
 }

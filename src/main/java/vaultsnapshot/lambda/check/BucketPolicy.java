@@ -23,41 +23,42 @@ import vaultsnapshot.core.text.Json;
  */
 final class BucketPolicy {
   // IAM ignores the case of condition keys, so they are all in lower case here.
-  private static final String TLS = "aws:securetransport";
-  private static final String IF_NONE_MATCH = "s3:if-none-match";
-  private static final String CREATES_OBJECT = "s3:objectcreationoperation";
-  private static final String IS_AWS_SERVICE = "aws:principalisawsservice";
+  private static final String SECURE_TRANSPORT_KEY = "aws:securetransport";
+  private static final String IF_NONE_MATCH_KEY = "s3:if-none-match";
+  private static final String OBJECT_CREATION_KEY = "s3:objectcreationoperation";
+  private static final String IS_AWS_SERVICE_KEY = "aws:principalisawsservice";
 
   /** The condition keys by which a statement can name its exceptions. */
   private static final Set<String> IDENTITY_KEYS =
       Set.of("aws:principalarn", "aws:principalservicename", "aws:userid", "aws:username");
 
   /** Principals that no policy means to exempt. A pattern that matches one names nobody. */
-  private static final List<String> STRANGERS =
+  private static final List<String> UNRELATED_PRINCIPALS =
       List.of("arn:*:iam::000000000000:role/stranger", "arn:*:iam::000000000000:user/stranger");
 
   /** The known condition keys of a user's request with TLS. It has no If-None-Match header. */
-  private static final Map<String, String> REQUEST = Map.of(TLS, "true", IS_AWS_SERVICE, "false");
+  private static final Map<String, String> TLS_REQUEST_CONTEXT =
+      Map.of(SECURE_TRANSPORT_KEY, "true", IS_AWS_SERVICE_KEY, "false");
 
   private final List<JsonObject> denials;
-  private final boolean unknownHolds;
+  private final boolean unknownConditionsHold;
 
   /** One test in a statement's condition. The statement applies only if all its tests hold. */
   private record Condition(String operator, String key, List<String> values) {
     /** Returns nothing if this class can't tell whether the test holds for all such requests. */
-    Optional<Boolean> holdsFor(Map<String, String> request) {
+    Optional<Boolean> holdsFor(Map<String, String> requestContext) {
       if (IDENTITY_KEYS.contains(key)) {
         return trueOrUnknown(
             operator.matches("(ForAllValues:|ForAnyValue:)?(String|Arn)Not\\w+")
-                && values.stream().allMatch(BucketPolicy::namesSomeone));
+                && values.stream().allMatch(BucketPolicy::isSpecificPrincipal));
       }
-      if (key.equals(IF_NONE_MATCH)) {
+      if (key.equals(IF_NONE_MATCH_KEY)) {
         // A negated operator holds for a request that lacks the key.
         return operator.equals("Null")
             ? Optional.of(hasValue("true"))
             : trueOrUnknown(operator.startsWith("StringNot") && !values.isEmpty());
       }
-      String value = request.get(key);
+      String value = requestContext.get(key);
       if (value == null || values.isEmpty()) {
         return Optional.empty();
       }
@@ -76,108 +77,117 @@ final class BucketPolicy {
     }
   }
 
-  private BucketPolicy(List<JsonObject> denials, boolean unknownHolds) {
+  private BucketPolicy(List<JsonObject> denials, boolean unknownConditionsHold) {
     this.denials = denials;
-    this.unknownHolds = unknownHolds;
+    this.unknownConditionsHold = unknownConditionsHold;
   }
 
   /** Returns the most that the policy could deny: each unknown condition is assumed to hold. */
   BucketPolicy assumingUnknownConditionsHold() {
-    return new BucketPolicy(denials, /* unknownHolds= */ true);
+    return new BucketPolicy(denials, /* unknownConditionsHold= */ true);
   }
 
   static BucketPolicy parse(Optional<String> json) {
     return new BucketPolicy(
         json.flatMap(Json::parseObject).stream()
-            .flatMap(policy -> list(policy, "Statement"))
+            .flatMap(policy -> valuesOf(policy, "Statement"))
             .filter(JsonObject.class::isInstance)
             .map(JsonElement::getAsJsonObject)
             .filter(statement -> Json.text(statement, "Effect").equals(Optional.of("Deny")))
             .filter(BucketPolicy::isForEveryone)
             .toList(),
-        /* unknownHolds= */ false);
+        /* unknownConditionsHold= */ false);
   }
 
   /** Returns whether a statement denies {@code action} for {@code resource}. */
   boolean denies(String action, String resource) {
-    return conditionsOfDenyingStatements(action, resource, REQUEST).findAny().isPresent();
+    return conditionsOfDenyingStatements(action, resource, TLS_REQUEST_CONTEXT)
+        .findAny()
+        .isPresent();
   }
 
   /** Returns whether a statement denies {@code action} for {@code resource} without TLS. */
   boolean deniesPlainHttp(String action, String resource) {
     // The operator Null only tests whether a request has the key, and every request has this one.
     return conditionsOfDenyingStatements(
-            action, resource, Map.of(TLS, "false", IS_AWS_SERVICE, "false"))
+            action, resource, Map.of(SECURE_TRANSPORT_KEY, "false", IS_AWS_SERVICE_KEY, "false"))
         .flatMap(List::stream)
-        .anyMatch(test -> test.key().equals(TLS) && !test.operator().equals("Null"));
+        .anyMatch(condition ->
+            condition.key().equals(SECURE_TRANSPORT_KEY) && !condition.operator().equals("Null"));
   }
 
   /** Returns whether a statement denies uploads that could replace {@code resource}. */
   boolean deniesOverwriting(String resource) {
-    Map<String, String> upload =
-        Map.of(TLS, "true", IS_AWS_SERVICE, "false", CREATES_OBJECT, "true");
-    return conditionsOfDenyingStatements("s3:PutObject", resource, upload)
+    Map<String, String> uploadContext =
+        Map.of(
+            SECURE_TRANSPORT_KEY, "true", IS_AWS_SERVICE_KEY, "false", OBJECT_CREATION_KEY, "true");
+    return conditionsOfDenyingStatements("s3:PutObject", resource, uploadContext)
         .flatMap(List::stream)
-        .anyMatch(test -> test.key().equals(IF_NONE_MATCH));
+        .anyMatch(condition -> condition.key().equals(IF_NONE_MATCH_KEY));
   }
 
   /** Returns the conditions of each statement that denies this request. */
   private Stream<List<Condition>> conditionsOfDenyingStatements(
-      String action, String resource, Map<String, String> request) {
+      String action, String resource, Map<String, String> requestContext) {
     return denials.stream()
         .filter(statement ->
-            texts(statement, "Action").anyMatch(any -> matches(lower(any), lower(action))))
+            texts(statement, "Action")
+                .anyMatch(pattern -> matches(lowerCase(pattern), lowerCase(action))))
         .filter(statement ->
-            texts(statement, "Resource").anyMatch(any -> matches(any, "arn:*:" + resource)))
+            texts(statement, "Resource").anyMatch(pattern -> matches(pattern, "arn:*:" + resource)))
         .map(BucketPolicy::conditions)
-        .filter(
-            tests -> tests.stream().allMatch(test -> test.holdsFor(request).orElse(unknownHolds)));
+        .filter(conditions ->
+            conditions.stream()
+                .allMatch(
+                    condition -> condition.holdsFor(requestContext).orElse(unknownConditionsHold)));
   }
 
   private static boolean isForEveryone(JsonObject statement) {
     Stream<String> principals =
-        statement.get("Principal") instanceof JsonObject byType
-            ? texts(byType, "AWS")
+        statement.get("Principal") instanceof JsonObject principalsByType
+            ? texts(principalsByType, "AWS")
             : texts(statement, "Principal");
     return principals.anyMatch("*"::equals);
   }
 
   private static List<Condition> conditions(JsonObject statement) {
-    List<Condition> tests = new ArrayList<>();
+    List<Condition> conditions = new ArrayList<>();
     if (statement.get("Condition") instanceof JsonObject operators) {
       for (String operator : operators.keySet()) {
         if (operators.get(operator) instanceof JsonObject keys) {
           for (String key : keys.keySet()) {
-            tests.add(new Condition(operator, lower(key), texts(keys, key).toList()));
+            conditions.add(new Condition(operator, lowerCase(key), texts(keys, key).toList()));
           }
         }
       }
     }
-    return tests;
+    return conditions;
   }
 
   /**
    * Returns whether an exception is narrower than all of an account's roles or users. It may
    * contain wildcards, as AdministratorArns may.
    */
-  private static boolean namesSomeone(String pattern) {
+  private static boolean isSpecificPrincipal(String pattern) {
     return !pattern.matches("arn:.*:(role/|user/)?\\*+")
-        && STRANGERS.stream().noneMatch(stranger -> matches(pattern, stranger));
+        && UNRELATED_PRINCIPALS.stream().noneMatch(principal -> matches(pattern, principal));
   }
 
   /**
    * Returns the values of a field in an IAM policy, which can hold either a list or a single value.
    */
-  private static Stream<JsonElement> list(JsonObject object, String name) {
+  private static Stream<JsonElement> valuesOf(JsonObject object, String name) {
     JsonElement value = object.get(name);
     return value instanceof JsonArray array ? array.asList().stream() : Stream.ofNullable(value);
   }
 
   private static Stream<String> texts(JsonObject object, String name) {
-    return list(object, name).filter(JsonElement::isJsonPrimitive).map(JsonElement::getAsString);
+    return valuesOf(object, name)
+        .filter(JsonElement::isJsonPrimitive)
+        .map(JsonElement::getAsString);
   }
 
-  private static String lower(String text) {
+  private static String lowerCase(String text) {
     return text.toLowerCase(Locale.ROOT);
   }
 

@@ -21,17 +21,17 @@ record ProtectionNotes(
     SnapshotCatalog catalog, SnapshotListing listing, Optional<String> sealType) {
   private static final String SPARE_KEY = "spare key";
 
-  List<SetupReport.Check> find() throws InterruptedException {
+  List<SetupReport.Check> collect() throws InterruptedException {
     List<SetupReport.Check> notes = new ArrayList<>();
     try {
       for (RetentionDecrease decrease :
           new RetentionHistory(catalog, listing).findPendingDecreases()) {
-        notes.add(note(RetentionDecrease.SUBJECT, decrease.describe()));
+        notes.add(note(RetentionDecrease.FINDING_NAME, decrease.describe()));
       }
     } catch (IOException failure) {
       notes.add(
           note(
-              RetentionDecrease.SUBJECT,
+              RetentionDecrease.FINDING_NAME,
               "Couldn't check whether RetentionDays was lowered. " + Failures.message(failure)));
     }
     boolean usesKms = sealType.equals(Optional.of("awskms"));

@@ -7,16 +7,16 @@ import vaultsnapshot.core.text.RecordJson;
 /**
  * The result of {@link SetupCheck}.
  *
- * @param cluster the name from {@code CLUSTER_NAME}
+ * @param cluster the name from {@code CLUSTER_NAME_PATTERN}
  * @param toolVersion the function's version
  */
 public record SetupReport(String cluster, String toolVersion, List<Check> checks) {
   /** The finding of a check that is skipped because there is no backup yet. */
-  static final String AWAITS_BACKUP =
+  static final String NEEDS_BACKUP_MESSAGE =
       "This check needs a stored snapshot. Take a backup, then check again.";
 
   /** The name of the check that asks Vault whether the token may read snapshots. */
-  static final String SNAPSHOT_CAPABILITY = "snapshot capability";
+  static final String CAPABILITY_CHECK_NAME = "snapshot capability";
 
   public enum Result {
     PASSED,
@@ -48,7 +48,7 @@ public record SetupReport(String cluster, String toolVersion, List<Check> checks
     return checks.stream().noneMatch(check -> check.result() == Result.FAILED)
         && checks.stream()
             .anyMatch(check ->
-                check.name().equals(SNAPSHOT_CAPABILITY) && check.result() == Result.PASSED);
+                check.name().equals(CAPABILITY_CHECK_NAME) && check.result() == Result.PASSED);
   }
 
   public String toJson() {

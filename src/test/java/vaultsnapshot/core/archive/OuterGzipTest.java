@@ -59,7 +59,7 @@ final class OuterGzipTest {
   }
 
   private static byte[] strip(byte[] stored) throws IOException {
-    try (InputStream in = OuterGzip.strip(new ByteArrayInputStream(stored))) {
+    try (InputStream in = OuterGzip.stripIfPresent(new ByteArrayInputStream(stored))) {
       return in.readAllBytes();
     }
   }

@@ -45,7 +45,8 @@ final class VerifierProperties {
   private static void checkValues(VerifiedSnapshot verified, byte[] archive) {
     Property.same((long) archive.length, verified.sizeBytes(), "size of the archive");
     Property.same(ArchiveBuilder.sha256(archive), verified.sha256(), "SHA-256 of the archive");
-    Property.same(Crc32c.of(archive, archive.length), verified.crc32c(), "CRC32C of the archive");
+    Property.same(
+        Crc32c.base64Of(archive, archive.length), verified.crc32c(), "CRC32C of the archive");
     Property.holds(verified.unknownContent().size() <= 20, "unknown content is limited");
   }
 }

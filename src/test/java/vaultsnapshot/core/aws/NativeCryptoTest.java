@@ -15,7 +15,7 @@ final class NativeCryptoTest {
   void nativeProviderComputesSha256AndAes() throws Exception {
     Machine.assumeLinuxOnX86("the native library");
     NativeCrypto.install();
-    assertThat(NativeCrypto.provider()).startsWith("AmazonCorrettoCryptoProvider 2.");
+    assertThat(NativeCrypto.describeProvider()).startsWith("AmazonCorrettoCryptoProvider 2.");
     assertThat(Cipher.getInstance("AES/GCM/NoPadding").getProvider().getName())
         .isEqualTo("AmazonCorrettoCryptoProvider");
     assertThat(Mac.getInstance("HmacSHA256").getProvider().getName())

@@ -456,7 +456,7 @@ final class BackupTest {
           bucket.put(RECEIPT, receipt, Map.of());
         });
     Receipt second = backup.run(EVENT);
-    assertThat(second.toJson()).isEqualTo(first.with(ReceiptStatus.ALREADY_STORED).toJson());
+    assertThat(second.toJson()).isEqualTo(first.withStatus(ReceiptStatus.ALREADY_STORED).toJson());
     assertThat(bucket.keys()).containsExactly(RECEIPT, SNAPSHOT);
     assertThat(bucket.unfinishedUploads()).isZero();
     assertThat(backup.revocations()).isEqualTo(2);

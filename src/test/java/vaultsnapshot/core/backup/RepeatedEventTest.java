@@ -46,7 +46,7 @@ final class RepeatedEventTest {
     Receipt first = backup.run(EVENT);
     int requests = vault.requests().size();
     Receipt second = backup.run(EVENT);
-    assertThat(second.toJson()).isEqualTo(first.with(ReceiptStatus.ALREADY_STORED).toJson());
+    assertThat(second.toJson()).isEqualTo(first.withStatus(ReceiptStatus.ALREADY_STORED).toJson());
     assertThat(vault.requests()).hasSize(requests);
     assertThat(backup.pauses()).isEmpty();
   }
@@ -118,7 +118,7 @@ final class RepeatedEventTest {
     bucket.remove(RECEIPT);
     backup.onPause(() -> bucket.put(RECEIPT, receipt, Map.of()));
     assertThat(backup.run(EVENT).toJson())
-        .isEqualTo(first.with(ReceiptStatus.ALREADY_STORED).toJson());
+        .isEqualTo(first.withStatus(ReceiptStatus.ALREADY_STORED).toJson());
     assertThat(backup.pauses()).containsExactly(Duration.ofSeconds(1));
   }
 
@@ -141,7 +141,7 @@ final class RepeatedEventTest {
     assertThat(second.status()).isEqualTo(ReceiptStatus.ALREADY_STORED);
     assertThat(bucket.content(RECEIPT))
         .asString()
-        .isEqualTo(second.with(ReceiptStatus.STORED).toJson());
+        .isEqualTo(second.withStatus(ReceiptStatus.STORED).toJson());
     assertThat(second.object()).isEqualTo(first.object());
     assertThat(second.content()).isEqualTo(first.content());
     assertThat(second.cluster()).isEqualTo(first.cluster());

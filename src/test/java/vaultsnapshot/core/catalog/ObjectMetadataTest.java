@@ -12,7 +12,7 @@ import vaultsnapshot.core.s3.BucketObject;
 final class ObjectMetadataTest {
   @Test
   void numberIsRead() {
-    assertThat(ObjectMetadata.integer(stored("2147483647"), ObjectMetadata.KEY_SHARES))
+    assertThat(ObjectMetadata.intValue(stored("2147483647"), ObjectMetadata.KEY_SHARES))
         .contains(Integer.MAX_VALUE);
   }
 
@@ -20,7 +20,7 @@ final class ObjectMetadataTest {
   @ParameterizedTest
   @ValueSource(strings = {"2147483648", "99999999999999999999", "-1", "five", ""})
   void invalidNumberIsIgnored(String text) {
-    assertThat(ObjectMetadata.integer(stored(text), ObjectMetadata.KEY_SHARES)).isEmpty();
+    assertThat(ObjectMetadata.intValue(stored(text), ObjectMetadata.KEY_SHARES)).isEmpty();
   }
 
   private static BucketObject stored(String keyShares) {

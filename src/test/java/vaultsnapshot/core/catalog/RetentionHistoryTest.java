@@ -49,7 +49,8 @@ final class RetentionHistoryTest {
     SnapshotListing listing = store(snapshots);
     RetentionHistory history = new RetentionHistory(catalog, listing);
 
-    assertThat(history.periodsAt(listing.newestTime()).map(RetentionDays::text)).hasValue(periods);
+    assertThat(history.readEffectiveRetentionAt(listing.lastStoredAt()).map(RetentionDays::text))
+        .hasValue(periods);
     assertThat(
             history.findPendingDecreases().stream()
                 .map(decrease ->
@@ -63,7 +64,8 @@ final class RetentionHistoryTest {
   void shortestPeriodOmitsTheLastDay(int start, int end, int days) throws Exception {
     RetentionHistory history = new RetentionHistory(catalog, store("1:5 24:3 48:14"));
 
-    assertThat(history.shortestBetween(hour(start), hour(end), daily(7))).isEqualTo(daily(days));
+    assertThat(history.readShortestRetention(hour(start), hour(end), daily(7)))
+        .isEqualTo(daily(days));
   }
 
   /** The daily snapshot is kept for 168 hours instead of 336. */

@@ -34,7 +34,7 @@ final class RetentionPromise {
     boolean atClusterChange =
         Stream.of(known.lowerEntry(key), known.higherEntry(key))
             .anyMatch(near -> near != null && near.getValue().cluster() != snapshot.cluster());
-    int kept = Math.max(atClusterChange ? days.longest() : 0, manual ? 90 : days.hourly());
+    int kept = Math.max(atClusterChange ? days.longestDays() : 0, manual ? 90 : days.hourly());
     Instant promised = snapshot.at().plus(Duration.ofDays(kept));
     if (manual) {
       return promised;
@@ -42,15 +42,15 @@ final class RetentionPromise {
     List<Stored> older = ofKind(false, known.headMap(key, false).descendingMap());
     for (RetentionTier tier :
         List.of(RetentionTier.DAILY, RetentionTier.WEEKLY, RetentionTier.MONTHLY)) {
-      Duration duration = Duration.ofDays(tier.days(days));
-      LocalDate start = tier.periodStart(snapshot.day());
+      Duration duration = Duration.ofDays(tier.daysToKeep(days));
+      LocalDate start = tier.firstDayOfPeriod(snapshot.day());
       if (older.isEmpty() || older.getFirst().day().isBefore(start)) {
         promised = later(promised, snapshot.at().plus(duration));
       }
       for (LocalDate day = snapshot.day().plusDays(1);
           day.isBefore(newer.getFirst().day());
           day = day.plusDays(1)) {
-        if (tier.periodStart(day).equals(day)) {
+        if (tier.firstDayOfPeriod(day).equals(day)) {
           promised = later(promised, day.atStartOfDay().toInstant(ZoneOffset.UTC).plus(duration));
         }
       }

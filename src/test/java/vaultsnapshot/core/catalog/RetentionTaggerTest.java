@@ -357,9 +357,9 @@ final class RetentionTaggerTest {
             .toList();
     for (String key : records) {
       put(key);
-      s3.tag(key, "scan", "clean");
+      s3.replaceTags(key, "scan", "clean");
     }
-    s3.tag(records.get(1), "retention", "kept");
+    s3.replaceTags(records.get(1), "retention", "kept");
     backup.run(BackupFixture.scheduled(NOW));
     assertThat(expiring()).containsExactly(records.get(2));
     assertThat(bucket.tags(records.get(2))).containsOnlyKeys("retention");

@@ -176,7 +176,7 @@ final class SizeDropTest {
   /** The run that wrote the receipt may have ended before it reported the drop. */
   @Test
   void repeatedEventReportsTheDropToo() throws Exception {
-    assertThat(drop(second.with(ReceiptStatus.ALREADY_STORED))).contains(0L);
+    assertThat(drop(second.withStatus(ReceiptStatus.ALREADY_STORED))).contains(0L);
   }
 
   @Test
@@ -209,7 +209,7 @@ final class SizeDropTest {
   }
 
   private Optional<Long> drop(Receipt receipt) throws InterruptedException {
-    return SizeDrop.percent(
+    return SizeDrop.readLargestPercent(
         receipt,
         bucket.catalog(),
         Log.to(new PrintStream(log, true, StandardCharsets.UTF_8), InstantSource.system()));

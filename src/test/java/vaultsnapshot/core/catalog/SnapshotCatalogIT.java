@@ -138,7 +138,7 @@ final class SnapshotCatalogIT {
   void otherBytesThanTheVerifiedOnesAreNotStored() throws Exception {
     try (SnapshotUpload upload = catalog.startUpload(NAME, METADATA, BUFFERS)) {
       send(upload, LARGE);
-      assertThatThrownBy(() -> upload.commit(LARGE.length, Crc32c.of(SMALL, 9), soon()))
+      assertThatThrownBy(() -> upload.commit(LARGE.length, Crc32c.base64Of(SMALL, 9), soon()))
           .is(TEMPORARY);
     }
     assertThat(catalog.find(NAME)).isEmpty();
@@ -181,7 +181,7 @@ final class SnapshotCatalogIT {
           .isEqualTo(ObjectLockMode.GOVERNANCE);
     }
     lockedCatalog.putReceipt(NAME, "{}");
-    lockedCatalog.tagRetention(NAME, "daily");
+    lockedCatalog.putRetentionTag(NAME, "daily");
     assertThat(lockedCatalog.readRetentionTag(NAME)).contains("daily");
   }
 
@@ -211,7 +211,7 @@ final class SnapshotCatalogIT {
     assertThat(listed)
         .extracting(one -> one.name().scheduledAt())
         .isSortedAccordingTo(Comparator.reverseOrder());
-    assertThat(catalog.takenSince(first.plus(Duration.ofHours(15)), listed)).hasSize(10);
+    assertThat(catalog.selectTakenSince(first.plus(Duration.ofHours(15)), listed)).hasSize(10);
   }
 
   @Test
@@ -228,9 +228,9 @@ final class SnapshotCatalogIT {
   void retentionTagReplacesAllTags() throws Exception {
     store(NAME, SMALL, METADATA);
     assertThat(catalog.readRetentionTag(NAME)).isEmpty();
-    catalog.tagRetention(NAME, "daily");
+    catalog.putRetentionTag(NAME, "daily");
     catalog.putReceipt(NAME, "{}");
-    catalog.tagRetention(NAME, "weekly");
+    catalog.putRetentionTag(NAME, "weekly");
     assertThat(catalog.readRetentionTag(NAME)).contains("weekly");
     assertThat(
             s3.getObjectTagging(request -> request.bucket(settings.bucket()).key(NAME.receiptKey()))
@@ -284,7 +284,7 @@ final class SnapshotCatalogIT {
 
   private static BucketObject commit(SnapshotUpload upload, byte[] snapshot)
       throws IOException, InterruptedException {
-    return upload.commit(snapshot.length, Crc32c.of(snapshot, snapshot.length), soon());
+    return upload.commit(snapshot.length, Crc32c.base64Of(snapshot, snapshot.length), soon());
   }
 
   private byte[] readBack(SnapshotName name) throws IOException, InterruptedException {

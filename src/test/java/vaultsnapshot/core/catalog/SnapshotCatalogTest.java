@@ -147,7 +147,7 @@ final class SnapshotCatalogTest {
       })
   void deniedRequestNamesThePolicyToChange(String reason, String remedy) {
     bucket.answering(PUT_TAGS, denied("s3:PutObjectTagging", reason));
-    assertThatThrownBy(() -> catalog.tagRetention(NAME, "daily"))
+    assertThatThrownBy(() -> catalog.putRetentionTag(NAME, "daily"))
         .is(PERMANENT)
         .hasMessageContaining(remedy);
   }
@@ -241,7 +241,7 @@ final class SnapshotCatalogTest {
     assertThatThrownBy(() -> catalog.bucket().readText(NAME.receiptKey()))
         .is(PERMANENT)
         .hasMessageContaining("NoSuchBucket");
-    assertThatThrownBy(() -> catalog.tagRetention(NAME, "weekly"))
+    assertThatThrownBy(() -> catalog.putRetentionTag(NAME, "weekly"))
         .is(PERMANENT)
         .hasMessageContaining("NoSuchBucket");
     assertThat(bucket.requests(PUT_TAGS)).as("fails at the receipt").hasSize(1);
@@ -251,7 +251,7 @@ final class SnapshotCatalogTest {
   void snapshotIsTaggedAfterItsReceipt() throws Exception {
     bucket.put(KEY, CONTENT, Map.of());
     bucket.put(RECEIPT, CONTENT, Map.of());
-    catalog.tagRetention(NAME, "weekly");
+    catalog.putRetentionTag(NAME, "weekly");
     assertThat(bucket.requests(".*"))
         .containsExactly("PUT " + RECEIPT + " [tagging]", "PUT " + KEY + " [tagging]");
     assertThat(bucket.tags(RECEIPT)).isEqualTo(Map.of("retention", "weekly"));
@@ -261,14 +261,14 @@ final class SnapshotCatalogTest {
   @Test
   void snapshotWithoutReceiptIsTagged() throws Exception {
     bucket.put(KEY, CONTENT, Map.of());
-    catalog.tagRetention(NAME, "weekly");
+    catalog.putRetentionTag(NAME, "weekly");
     assertThat(bucket.tags(KEY)).containsKey("retention");
   }
 
   @Test
   void snapshotIsNotTaggedIfItsReceiptFails() {
     bucket.refusing(9, PUT_TAGS, 403, "AccessDenied");
-    assertThatThrownBy(() -> catalog.tagRetention(NAME, "weekly"))
+    assertThatThrownBy(() -> catalog.putRetentionTag(NAME, "weekly"))
         .hasMessageContaining("Allow s3:PutObjectTagging on arn:aws:s3:::backups/prod/*");
     assertThat(bucket.requests(".*")).hasSize(1);
   }

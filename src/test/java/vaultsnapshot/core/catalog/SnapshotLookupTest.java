@@ -61,7 +61,7 @@ final class SnapshotLookupTest {
   @Test
   void sinceUsesTheTimeOfTheData() throws Exception {
     storeWithALateEvent();
-    assertThat(catalog.takenSince(Instant.parse("2026-11-22T05:00:00Z"), catalog.list()))
+    assertThat(catalog.selectTakenSince(Instant.parse("2026-11-22T05:00:00Z"), catalog.list()))
         .extracting(listed -> listed.name().key())
         .containsExactly("prod/20261122T020000Z.snap");
   }

@@ -66,7 +66,8 @@ final class SpareKeyTest {
   void onlyReplicasOfAMultiRegionKeyAreTheSameKey() throws ExplainedException {
     SpareKey single = SpareKey.fromJson("file", RECORDED);
     SpareKey multi = SpareKey.fromJson("file", RECORDED.replace(":key/", ":key/mrk-"));
-    assertThat(single.isFor(single.kmsKeyArn().replace("eu-central-1", "eu-west-1"))).isFalse();
-    assertThat(multi.isFor(multi.kmsKeyArn().replace("eu-central-1", "eu-west-1"))).isTrue();
+    assertThat(single.isForKmsKey(single.kmsKeyArn().replace("eu-central-1", "eu-west-1")))
+        .isFalse();
+    assertThat(multi.isForKmsKey(multi.kmsKeyArn().replace("eu-central-1", "eu-west-1"))).isTrue();
   }
 }

@@ -21,9 +21,9 @@ final class GatewayHeadersTest {
   @ValueSource(strings = {"{\"A\":\"b c\\n\"}", "\"{\\\"A\\\": \\\"b c\\\"}\""})
   void secretHasAnObjectOrItsText(String headers) {
     String secret = "{\"token\":\"t\",\"headers\":" + headers + "}";
-    assertThat(ClusterSecret.read(secret, key -> key, problems).headers().byName())
+    assertThat(ClusterSecret.parse(secret, key -> key, problems).headers().valuesByName())
         .isEqualTo(Map.of("A", new Secret("b c")));
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
   }
 
   @Test
@@ -34,10 +34,10 @@ final class GatewayHeadersTest {
       InputProblems found = new InputProblems();
       String text = Json.of(word(random), word(random)).toString();
       GatewayHeaders headers = GatewayHeaders.read("headers", text, found);
-      if (found.all().isEmpty()) {
+      if (found.messages().isEmpty()) {
         accepted++;
         headers
-            .byName()
+            .valuesByName()
             .forEach((name, value) ->
                 assertThat(name + ": " + value.value()).matches("[!-9;-~]+: [ -~\\t]*"));
         assertThat(GatewayHeaders.read("headers", headers.toJson().value(), found))

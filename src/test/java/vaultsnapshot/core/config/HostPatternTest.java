@@ -39,7 +39,7 @@ final class HostPatternTest {
   @ValueSource(strings = {"*", "*.com", "*.*.example.com", "a.*.com", "https://a.b", "a b", "a/b"})
   void invalidPatternIsRefused(String pattern) {
     assertThat(read(pattern)).isEmpty();
-    assertThat(problems.all()).singleElement().asString().contains("must be a list of hosts");
+    assertThat(problems.messages()).singleElement().asString().contains("must be a list of hosts");
   }
 
   private Optional<HostPattern> read(String pattern) {

@@ -56,7 +56,7 @@ final class ProxySettingsTest {
   @ValueSource(strings = {"socks5://me:canary@proxy:1080", "http://me:canary@", "http://a canary"})
   void otherProxiesAreRefused(String proxy) {
     read(Map.of("HTTPS_PROXY", proxy));
-    assertThat(problems.all())
+    assertThat(problems.messages())
         .singleElement()
         .asString()
         .startsWith("HTTPS_PROXY isn't an HTTP proxy")
@@ -74,7 +74,7 @@ final class ProxySettingsTest {
     ProxySettings.readForCli(
         new Environment(Map.of("VAULT_PROXY_ADDR", proxy), problems), List.of(address));
 
-    assertThat(problems.all()).hasSize(isRefused ? 1 : 0);
+    assertThat(problems.messages()).hasSize(isRefused ? 1 : 0);
   }
 
   @Test

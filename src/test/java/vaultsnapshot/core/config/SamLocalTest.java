@@ -17,13 +17,13 @@ final class SamLocalTest {
   @Test
   void onlyWrongSettingsOfALocalRunGetAdvice() {
     Environment local = new Environment(Map.of("AWS_SAM_LOCAL", "true"), problems);
-    SamLocal.addEnvFileHint(local);
-    assertThat(problems.all()).isEmpty();
+    SamLocal.addEnvFileHintIfInvalid(local);
+    assertThat(problems.messages()).isEmpty();
     Settings.read(local);
-    SamLocal.addEnvFileHint(new Environment(Map.of(), problems));
-    assertThat(problems.all()).noneMatch(problem -> problem.contains("--env-vars"));
-    SamLocal.addEnvFileHint(local);
-    assertThat(problems.all().getLast()).contains("--env-vars", "env.example.json");
+    SamLocal.addEnvFileHintIfInvalid(new Environment(Map.of(), problems));
+    assertThat(problems.messages()).noneMatch(problem -> problem.contains("--env-vars"));
+    SamLocal.addEnvFileHintIfInvalid(local);
+    assertThat(problems.messages().getLast()).contains("--env-vars", "env.example.json");
   }
 
   @Test
@@ -42,7 +42,7 @@ final class SamLocalTest {
     assertThat(endpoints(a.get().toString(), "")).isEqualTo(new AwsEndpoints(a, a));
     assertThat(endpoints("", b.get().toString())).isEqualTo(new AwsEndpoints(b, Optional.empty()));
     assertThat(endpoints(a.get().toString(), b.get().toString())).isEqualTo(new AwsEndpoints(b, a));
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
   }
 
   /** Ignoring the value would send a test to the real AWS. */
@@ -50,7 +50,7 @@ final class SamLocalTest {
   @ValueSource(strings = {"localhost:4566", "http://", "http://a b", "4566"})
   void wrongEndpointIsRefused(String text) {
     endpoints(text, "");
-    assertThat(problems.all())
+    assertThat(problems.messages())
         .singleElement()
         .asString()
         .startsWith("AWS_ENDPOINT_URL isn't a valid URL");

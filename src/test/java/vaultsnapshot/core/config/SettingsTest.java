@@ -24,11 +24,11 @@ final class SettingsTest {
                     "CLUSTER_NAME", "prod",
                     "S3_PATH_STYLE", "True",
                     "STAGING", " TMP ")));
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
     assertThat(settings.vaultAddresses())
         .containsExactly(
             URI.create("https://vault-1.example.com:443"), URI.create("https://10.0.0.7:8200"));
-    assertThat(settings.storage().pathStyle()).isTrue();
+    assertThat(settings.storage().usesPathStyle()).isTrue();
     assertThat(settings.staging()).isEqualTo(StagingMode.TMP);
   }
 
@@ -38,7 +38,7 @@ final class SettingsTest {
         environment(
             Map.of(
                 "VAULT_ADDR", "http://vault.example.com", "CLUSTER_NAME", "a/b", "STAGING", "s3")));
-    assertThat(problems.all())
+    assertThat(problems.messages())
         .extracting(problem -> problem.replaceFirst(" .*", ""))
         .containsExactly("VAULT_ADDR", "SNAPSHOT_BUCKET", "CLUSTER_NAME", "STAGING");
   }
@@ -55,7 +55,7 @@ final class SettingsTest {
   void addressesAreRead(String address, URI expected) {
     assertThat(VaultAddressParser.read(environment(Map.of("VAULT_ADDR", address))))
         .containsExactly(expected);
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
   }
 
   @ParameterizedTest
@@ -73,7 +73,7 @@ final class SettingsTest {
       })
   void problemWithAnAddressNamesTheCause(String address, String cause) {
     assertThat(VaultAddressParser.read(environment(Map.of("VAULT_ADDR", address)))).isEmpty();
-    assertThat(problems.all())
+    assertThat(problems.messages())
         .containsExactly(
             "VAULT_ADDR is '%s', which %s. Use an address such as https://vault.example.com:8200"
                 .formatted(address, cause));
@@ -82,7 +82,7 @@ final class SettingsTest {
   @Test
   void messageWithManyProblemsIsShort() {
     VaultAddressParser.read(environment(Map.of("VAULT_ADDR", "a,".repeat(300))));
-    assertThat(problems.all()).hasSize(300);
+    assertThat(problems.messages()).hasSize(300);
     assertThatThrownBy(() -> problems.throwIfAny("settings"))
         .hasMessageContaining("and 290 more")
         .message()
@@ -101,16 +101,20 @@ final class SettingsTest {
   @Test
   void passwordInAnAddressIsNotShown() {
     Settings.read(environment(Map.of("VAULT_ADDR", "https://user:canary@vault.example.com")));
-    assertThat(problems.all()).first().asString().contains("password").doesNotContain("canary");
+    assertThat(problems.messages())
+        .first()
+        .asString()
+        .contains("password")
+        .doesNotContain("canary");
   }
 
   @Test
   void retentionDaysAreRead() {
     assertThat(RetentionDays.read(environment(Map.of("RETENTION_DAYS", "2,14,60,400"))))
         .contains(new RetentionDays(2, 14, 60, 400));
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
     RetentionDays.read(environment(Map.of("RETENTION_DAYS", "2,14,60")));
-    assertThat(problems.all()).singleElement().asString().contains("'2,14,60'");
+    assertThat(problems.messages()).singleElement().asString().contains("'2,14,60'");
   }
 
   @Test

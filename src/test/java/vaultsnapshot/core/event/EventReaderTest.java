@@ -85,7 +85,7 @@ final class EventReaderTest {
     assertThat(read(event).label()).contains("before-upgrade");
     assertThat(read(event.replace("label", "action").replace("before-upgrade", "check")).action())
         .isEqualTo(Action.CHECK);
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
   }
 
   @Test
@@ -97,7 +97,7 @@ final class EventReaderTest {
             "account":"123456789012","time":"2026-11-23T02:00:00Z","region":"eu-west-1",
             "resources":["arn:aws:scheduler:eu-west-1:123456789012:schedule/default/x"],"detail":"{}"}
             """);
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
     assertThat(request.scheduledAt()).isEqualTo("2026-11-23T02:00:00Z");
     assertThat(request.label()).isEmpty();
   }
@@ -129,7 +129,7 @@ final class EventReaderTest {
       })
   void invalidEventIsRefused(String event, String problem) {
     read(event);
-    assertThat(problems.all()).singleElement().asString().startsWith(problem);
+    assertThat(problems.messages()).singleElement().asString().startsWith(problem);
   }
 
   @Test
@@ -137,9 +137,9 @@ final class EventReaderTest {
     assertThat(List.of("null", "{}", "{'detail':{'action':'audit'}}"))
         .allMatch(event -> readAuditAction(event) == AuditAction.AUDIT);
     assertThat(readAuditAction("{'detail':{'action':'age'}}")).isEqualTo(AuditAction.AGE);
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
     readAuditAction("{'detail':{'action':'repair','label':'x'}}");
-    assertThat(problems.all())
+    assertThat(problems.messages())
         .containsExactly(
             "detail has unknown keys: label. The event's \"detail\" object accepts only: action",
             "detail.action is 'repair'. Use \"audit\" or \"age\"");
@@ -156,17 +156,17 @@ final class EventReaderTest {
     assertThat(read("{" + member + "}").label()).contains("by-hand");
     assertThat(read("{'time':'2026-11-23T02:00:00Z'," + member + "}").label()).contains("by-hand");
     assertThat(read("{'label':'deploy'," + member + "}").label()).contains("deploy");
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
 
     readAuditAction("{" + member + "}");
-    assertThat(problems.all()).hasSize(1);
+    assertThat(problems.messages()).hasSize(1);
   }
 
   @Test
   void scheduleWithACommentStaysScheduled() {
     assertThat(read("{'source':'aws.events','time':'2026-11-23T02:00:00Z','Comment':'a'}").label())
         .isEmpty();
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
   }
 
   @ParameterizedTest
@@ -178,7 +178,7 @@ final class EventReaderTest {
   })
   void labelIsNormalised(String given, String stored) {
     assertThat(read("{'label':'" + given + "'}").label()).contains(stored);
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
   }
 
   @Test
@@ -190,9 +190,9 @@ final class EventReaderTest {
       random
           .ints(random.nextInt(70), 0, alphabet.length())
           .forEach(i -> label.append(alphabet.charAt(i)));
-      int rejected = problems.all().size();
+      int rejected = problems.messages().size();
       BackupRequest request = read("{'label':'" + label + "'}");
-      if (problems.all().size() == rejected) {
+      if (problems.messages().size() == rejected) {
         assertThat(request.label().orElseThrow()).matches(StorageSettings::isValidLabel);
       }
     }

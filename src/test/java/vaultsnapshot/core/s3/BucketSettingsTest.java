@@ -18,7 +18,7 @@ final class BucketSettingsTest {
   void newBucketHasNoSettings() throws Exception {
     assertThat(bucket.configuration().isVersioned()).isFalse();
     assertThat(bucket.configuration().isPublicAccessBlocked()).isFalse();
-    assertThat(bucket.configuration().readLifecycle()).isEmpty();
+    assertThat(bucket.configuration().readLifecycleRules()).isEmpty();
     assertThat(bucket.configuration().readPolicy()).isEmpty();
   }
 
@@ -52,7 +52,7 @@ final class BucketSettingsTest {
         <Rule><ID>size</ID><Status>Enabled</Status><Filter><ObjectSizeGreaterThan>5</ObjectSizeGreaterThan></Filter><Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration></Rule>
         </LifecycleConfiguration>\
         """);
-    List<LifecycleRule> rules = bucket.configuration().readLifecycle();
+    List<LifecycleRule> rules = bucket.configuration().readLifecycleRules();
     assertThat(rules)
         .containsExactly(
             new LifecycleRule(

@@ -34,20 +34,21 @@ final class LifecycleRuleTest {
             Optional.empty(),
             Optional.empty(),
             false);
-    assertThat(rule.appliesTo("prod/")).isEqualTo(applies);
+    assertThat(rule.overlapsPrefix("prod/")).isEqualTo(applies);
   }
 
   @Test
   void eachKindOfExpirationRemovesVersions() {
-    assertThat(LifecycleRule.of(rule().build()).removesVersions()).isFalse();
-    assertThat(LifecycleRule.of(rule().expiration(days -> days.days(7)).build()).removesVersions())
+    assertThat(LifecycleRule.of(rule().build()).expiresAnyVersions()).isFalse();
+    assertThat(
+            LifecycleRule.of(rule().expiration(days -> days.days(7)).build()).expiresAnyVersions())
         .isTrue();
     LifecycleExpiration date = LifecycleExpiration.builder().date(java.time.Instant.EPOCH).build();
-    assertThat(LifecycleRule.of(rule().expiration(date).build()).removesVersions()).isTrue();
+    assertThat(LifecycleRule.of(rule().expiration(date).build()).expiresAnyVersions()).isTrue();
     assertThat(
             LifecycleRule.of(
                     rule().noncurrentVersionExpiration(days -> days.noncurrentDays(7)).build())
-                .removesVersions())
+                .expiresAnyVersions())
         .isTrue();
   }
 

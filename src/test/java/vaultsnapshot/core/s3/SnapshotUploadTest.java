@@ -376,7 +376,7 @@ final class SnapshotUploadTest {
   }
 
   private static String crc32c(byte[] bytes) {
-    return Crc32c.of(bytes, bytes.length);
+    return Crc32c.base64Of(bytes, bytes.length);
   }
 
   private static byte[] bytes(int length) {

@@ -65,7 +65,7 @@ final class ClusterSecretTest {
                 + "'allowed_hosts':'vault-1.example.com, *.vault.example.com','ca_cert':'"
                 + CA.pem().replace("\n", "\\\\n")
                 + "'}");
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
     assertThat(secret.caCertificates()).hasSize(1);
     assertThat(secret.tlsServerName()).contains("vault.example.com");
     assertThat(secret.allowedHosts()).hasSize(2);
@@ -94,7 +94,7 @@ final class ClusterSecretTest {
         read(
             "{'jwt':'1','client_cert':'%s','client_key':'%s'}"
                 .formatted(client.certificatePem(), client.privateKeyPkcs8Pem()));
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
     assertThat(secret.login()).isInstanceOf(Login.Jwt.class);
     assertThat(secret.clientCertificate().orElseThrow().chain())
         .containsExactly(client.certificate());
@@ -107,7 +107,7 @@ final class ClusterSecretTest {
         read(
             "{'token':'1','allowed_hosts':['a.example.com','b.example.com'],'ca_cert':['%s','%s']}"
                 .formatted(pem, pem));
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
     assertThat(secret.allowedHosts()).hasSize(2);
     assertThat(secret.caCertificates()).hasSize(2);
   }
@@ -117,11 +117,11 @@ final class ClusterSecretTest {
   void remarkIsNeverATypo(String key) {
     for (String login : List.of("'method':'aws'", "'role':'backup'", "'role_id':'r'")) {
       ClusterSecret secret = read("{%s,'%s':'Ask the platform team'}".formatted(login, key));
-      assertThat(secret.warning().orElseThrow()).contains(key);
+      assertThat(secret.unknownKeysWarning().orElseThrow()).contains(key);
     }
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
     read("{'method':'cert','%s':'Ask the platform team'}".formatted(key));
-    assertThat(problems.all()).allMatch(problem -> problem.startsWith("client_"));
+    assertThat(problems.messages()).allMatch(problem -> problem.startsWith("client_"));
   }
 
   @Test
@@ -130,7 +130,7 @@ final class ClusterSecretTest {
         IntStream.range(0, 5_000)
             .mapToObj("'key%d':'x'"::formatted)
             .collect(Collectors.joining(",", "{'role_id':'r',", "}")));
-    assertThat(problems.all())
+    assertThat(problems.messages())
         .singleElement()
         .asString()
         .contains("and 4990 more")
@@ -161,7 +161,7 @@ final class ClusterSecretTest {
       })
   void problemShowsTheKeyButNoValue(String json, String problem) {
     read(json);
-    assertThat(problems.all())
+    assertThat(problems.messages())
         .anySatisfy(found -> assertThat(found).startsWith(problem))
         .noneSatisfy(found -> assertThat(found).contains("canary"));
   }
@@ -185,7 +185,7 @@ final class ClusterSecretTest {
 
       read("{" + "\n".repeat(breaks) + valid + end);
 
-      String problem = problems.all().getLast();
+      String problem = problems.messages().getLast();
       assertThat(problem)
           .contains("near line " + (breaks + 1) + ", column ")
           .doesNotContain("canary");
@@ -197,7 +197,7 @@ final class ClusterSecretTest {
   @Test
   void allProblemsAreReportedTogether() {
     read("{'method':'cert','ca_cert':'x','jwt':'x'}");
-    assertThat(problems.all())
+    assertThat(problems.messages())
         .extracting(problem -> problem.replaceFirst(" .*", ""))
         .containsExactlyInAnyOrderElementsOf(
             List.of("client_cert", "client_key", "ca_cert", "jwt"));
@@ -216,14 +216,14 @@ final class ClusterSecretTest {
           default -> typo.deleteCharAt(at);
         }
       }
-      assertThat(SecretKeyNames.similarTo(typo.toString())).contains("tls_server_name");
+      assertThat(SecretKeyNames.knownKeysSimilarTo(typo.toString())).contains("tls_server_name");
       String password =
           random.ints(12, 'a', 'z').mapToObj(Character::toString).collect(Collectors.joining());
       assertThat(read("{'token':'t','" + password + "':'x'}").ignoredKeys())
           .containsExactly("(hidden)");
     }
-    assertThat(SecretKeyNames.similarTo("xxx_server_name")).isEmpty();
-    assertThat(problems.all()).isEmpty();
+    assertThat(SecretKeyNames.knownKeysSimilarTo("xxx_server_name")).isEmpty();
+    assertThat(problems.messages()).isEmpty();
   }
 
   @ParameterizedTest
@@ -239,16 +239,16 @@ final class ClusterSecretTest {
       })
   void extraKeysAreTolerated(String json) {
     read(json);
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
   }
 
   private Login login(String json) {
     Login login = read(json).login();
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
     return login;
   }
 
   private ClusterSecret read(String json) {
-    return ClusterSecret.read(json.replace('\'', '"'), key -> key, problems);
+    return ClusterSecret.parse(json.replace('\'', '"'), key -> key, problems);
   }
 }

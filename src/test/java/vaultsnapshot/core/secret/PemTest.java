@@ -27,9 +27,10 @@ final class PemTest {
 
     for (HeldCertificate held : new HeldCertificate[] {ec, rsa}) {
       Secret oneLine = new Secret(held.privateKeyPkcs8Pem().replace('\n', ' '));
-      assertThat(Pem.privateKey("key", oneLine, problems)).contains(held.keyPair().getPrivate());
+      assertThat(Pem.parsePrivateKey("key", oneLine, problems))
+          .contains(held.keyPair().getPrivate());
     }
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
   }
 
   @Test
@@ -45,36 +46,37 @@ final class PemTest {
             pem.replace("\n", "\\\\n"),
             pem.replace("\n", "\u00A0"),
             base64)) {
-      assertThat(Pem.certificates("ca_cert", form, problems)).isNotEmpty();
+      assertThat(Pem.parseCertificateChain("ca_cert", form, problems)).isNotEmpty();
     }
-    assertThat(problems.all()).isEmpty();
+    assertThat(problems.messages()).isEmpty();
   }
 
   @Test
   void damagedCertificateBeforeAWholeOneIsRefused() {
     String pem = new HeldCertificate.Builder().build().certificatePem();
-    assertThat(Pem.certificates("ca_cert", pem.substring(0, 300) + "\n" + pem, problems)).isEmpty();
-    assertThat(problems.all()).singleElement().asString().contains("damaged certificate");
+    assertThat(Pem.parseCertificateChain("ca_cert", pem.substring(0, 300) + "\n" + pem, problems))
+        .isEmpty();
+    assertThat(problems.messages()).singleElement().asString().contains("damaged certificate");
   }
 
   @Test
   void onlyACaBundleSkipsACertificate() {
     String pem = SharedCertificates.CA_WITHOUT_SUBJECT + SharedCertificates.CA.pem();
 
-    Pem.Bundle bundle = Pem.caBundle("ca_cert", pem, problems);
+    Pem.Bundle bundle = Pem.parseCaBundle("ca_cert", pem, problems);
 
     assertThat(bundle.certificates()).containsExactly(SharedCertificates.CA.certificate());
-    assertThat(bundle.skipped()).singleElement().asString().startsWith("certificate 1 of 2");
-    assertThat(problems.all()).isEmpty();
-    assertThat(Pem.certificates("client_cert", pem, problems)).isEmpty();
-    assertThat(problems.all()).hasSize(1);
+    assertThat(bundle.skipReasons()).singleElement().asString().startsWith("certificate 1 of 2");
+    assertThat(problems.messages()).isEmpty();
+    assertThat(Pem.parseCertificateChain("client_cert", pem, problems)).isEmpty();
+    assertThat(problems.messages()).hasSize(1);
   }
 
   @Test
   void damagedKeyIsReadOrRefusedWithoutAnException() {
     HeldCertificate rsa = new HeldCertificate.Builder().rsa2048().build();
     assertThat(
-            Pem.privateKey("key", new Secret(rsa.privateKeyPkcs1Pem()), problems)
+            Pem.parsePrivateKey("key", new Secret(rsa.privateKeyPkcs1Pem()), problems)
                 .orElseThrow()
                 .getEncoded())
         .isEqualTo(rsa.keyPair().getPrivate().getEncoded());
@@ -82,7 +84,7 @@ final class PemTest {
         Base64.getMimeDecoder().decode(rsa.privateKeyPkcs1Pem().replaceAll("-----.*", ""));
     byte[] sec1 =
         HexFormat.of().parseHex("30310201010420" + "11".repeat(32) + "a00a06082a8648ce3d030107");
-    assertThat(Pem.privateKey("key", pemOf(sec1), problems)).isPresent();
+    assertThat(Pem.parsePrivateKey("key", pemOf(sec1), problems)).isPresent();
     Random random = Seed.random();
 
     for (int i = 0; i < 1_000; i++) {
@@ -93,8 +95,8 @@ final class PemTest {
       damaged[random.nextInt(Math.min(damaged.length, sec1.length))] = (byte) random.nextInt();
       InputProblems found = new InputProblems();
 
-      assertThat(Pem.privateKey("key", pemOf(damaged), found).isPresent())
-          .isEqualTo(found.all().isEmpty());
+      assertThat(Pem.parsePrivateKey("key", pemOf(damaged), found).isPresent())
+          .isEqualTo(found.messages().isEmpty());
     }
   }
 
@@ -116,9 +118,9 @@ final class PemTest {
         "-----BEGIN PRIVATE KEY-----\nc2*VjcmV0\n-----END PRIVATE KEY-----"
       })
   void problemWithKeyShowsHowToConvertIt(String pem) {
-    assertThat(Pem.privateKey("client_key", new Secret(pem), problems)).isEmpty();
+    assertThat(Pem.parsePrivateKey("client_key", new Secret(pem), problems)).isEmpty();
 
-    assertThat(problems.all())
+    assertThat(problems.messages())
         .singleElement()
         .asString()
         .startsWith("client_key ")
@@ -137,8 +139,8 @@ final class PemTest {
         "-----BEGIN PUBLIC KEY-----\nAAAA\n-----END PUBLIC KEY-----"
       })
   void unreadableCertificateIsRefused(String pem) {
-    assertThat(Pem.certificates("VAULT_CACERT", pem, problems)).isEmpty();
+    assertThat(Pem.parseCertificateChain("VAULT_CACERT", pem, problems)).isEmpty();
 
-    assertThat(problems.all()).singleElement().asString().startsWith("VAULT_CACERT contains");
+    assertThat(problems.messages()).singleElement().asString().startsWith("VAULT_CACERT contains");
   }
 }

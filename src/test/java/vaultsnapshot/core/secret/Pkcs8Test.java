@@ -23,7 +23,7 @@ final class Pkcs8Test {
     byte[] pkcs1 =
         Base64.getMimeDecoder().decode(rsa.privateKeyPkcs1Pem().replaceAll("-----.*", ""));
 
-    assertThat(read("RSA", "SunRsaSign", Pkcs8.ofRsa(pkcs1)).getEncoded())
+    assertThat(read("RSA", "SunRsaSign", Pkcs8.wrapRsaKey(pkcs1)).getEncoded())
         .isEqualTo(rsa.keyPair().getPrivate().getEncoded());
   }
 
@@ -39,7 +39,7 @@ final class Pkcs8Test {
     String value = "01".repeat(Math.ceilDiv(bits, Byte.SIZE));
     byte[] sec1 = HexFormat.of().parseHex(start + value + middle + value + value);
 
-    ECPrivateKey key = (ECPrivateKey) read("EC", "SunEC", Pkcs8.ofEc(sec1).orElseThrow());
+    ECPrivateKey key = (ECPrivateKey) read("EC", "SunEC", Pkcs8.wrapEcKey(sec1).orElseThrow());
 
     assertThat(key.getS()).isEqualTo(new BigInteger(value, 16));
     assertThat(key.getParams().getOrder().bitLength()).isEqualTo(bits);

@@ -41,12 +41,14 @@ public final class SecretFuzz {
     }
     InputProblems problems = new InputProblems();
     ClusterSecret secret =
-        ClusterSecret.read(TextDecoder.repair(KnownSecret.text(input)), key -> key, problems);
-    if (problems.all().isEmpty()) {
+        ClusterSecret.parse(TextDecoder.repair(KnownSecret.text(input)), key -> key, problems);
+    if (problems.messages().isEmpty()) {
       check(secret.login());
     }
-    secret.warning().ifPresent(warning -> KnownSecret.requireNotIn(warning, "a warning"));
-    for (String problem : problems.all()) {
+    secret
+        .unknownKeysWarning()
+        .ifPresent(warning -> KnownSecret.requireNotIn(warning, "a warning"));
+    for (String problem : problems.messages()) {
       KnownSecret.requireNotIn(problem, "a problem");
       Property.holds(problem.length() < MAX_PROBLEM_LENGTH, "a problem is short: " + problem);
     }

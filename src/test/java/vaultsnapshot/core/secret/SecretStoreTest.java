@@ -118,7 +118,7 @@ final class SecretStoreTest {
   @Test
   void secretIsReadInItsOwnRegion() {
     String arn = "arn:aws:secretsmanager:us-west-2:123456789012:secret:vault-AbCdEf";
-    try (SecretsManagerClient own = SecretStore.client(arn, Optional.empty())) {
+    try (SecretsManagerClient own = SecretStore.newClient(arn, Optional.empty())) {
       assertThat(own.serviceClientConfiguration().region()).isEqualTo(Region.US_WEST_2);
     }
   }

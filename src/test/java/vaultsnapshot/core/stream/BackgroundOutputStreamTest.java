@@ -2,8 +2,8 @@ package vaultsnapshot.core.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static vaultsnapshot.core.stream.BackgroundOutputStream.MAX_PIECES;
-import static vaultsnapshot.core.stream.BackgroundOutputStream.PIECE_BYTES;
+import static vaultsnapshot.core.stream.BackgroundOutputStream.BUFFER_BYTES;
+import static vaultsnapshot.core.stream.BackgroundOutputStream.MAX_PENDING_BUFFERS;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -21,12 +21,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.tasks.IoRunnable;
 
 final class BackgroundOutputStreamTest {
-  private static final int MORE_THAN_FITS = (MAX_PIECES + 3) * PIECE_BYTES;
+  private static final int MORE_THAN_FITS = (MAX_PENDING_BUFFERS + 3) * BUFFER_BYTES;
 
   private final CompletableFuture<Thread> writer = new CompletableFuture<>();
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 1, PIECE_BYTES, PIECE_BYTES + 1, 3 * MORE_THAN_FITS + 7})
+  @ValueSource(ints = {0, 1, BUFFER_BYTES, BUFFER_BYTES + 1, 3 * MORE_THAN_FITS + 7})
   void allBytesArriveInTheirOrder(int size) throws IOException {
     byte[] content = new byte[size];
     Random random = new Random(size);
@@ -34,7 +34,7 @@ final class BackgroundOutputStreamTest {
     ByteArrayOutputStream received = new ByteArrayOutputStream();
     try (OutputStream out = new BackgroundOutputStream(received)) {
       for (int done = 0; done < size; ) {
-        int step = Math.min(size - done, random.nextInt(2 * PIECE_BYTES));
+        int step = Math.min(size - done, random.nextInt(2 * BUFFER_BYTES));
         out.write(content, done, step);
         done += step;
       }
@@ -46,7 +46,7 @@ final class BackgroundOutputStreamTest {
   @Test
   void failureReachesEachLaterFlush() throws IOException {
     try (OutputStream out = writingWith(this::failOnce)) {
-      out.write(new byte[2 * PIECE_BYTES]);
+      out.write(new byte[2 * BUFFER_BYTES]);
       assertThatThrownBy(out::flush).hasMessage("The disk is full");
       assertThatThrownBy(out::flush).hasMessage("The disk is full");
     }
@@ -62,7 +62,7 @@ final class BackgroundOutputStreamTest {
   @Test
   void interruptionEndsTheWaitAndClosingEndsTheThread() throws Exception {
     try (OutputStream out = writingWith(this::block)) {
-      out.write(new byte[PIECE_BYTES]);
+      out.write(new byte[BUFFER_BYTES]);
       assertThat(writer.get()).isNotEqualTo(Thread.currentThread());
       Thread.currentThread().interrupt();
       assertThatThrownBy(() -> out.write(new byte[MORE_THAN_FITS]))

@@ -40,7 +40,7 @@ final class LogTest {
   void peopleGetOnlyProblemsAsSentences() {
     Log plain =
         Log.toTerminal(new PrintStream(writes, false, StandardCharsets.UTF_8), log.clock())
-            .with(field("cluster", "prod"));
+            .withFields(field("cluster", "prod"));
     plain.info("Stage completed");
     plain.warn("The token stays valid.", field("reason", "denied"));
     assertThat(writes.writes).containsExactly("Warning: The token stays valid: denied.\n");
@@ -48,7 +48,7 @@ final class LogTest {
 
   @Test
   void lineContainsContextAndFields() {
-    log.with(field("cluster", "production"), field("requestId", "1b0f"))
+    log.withFields(field("cluster", "production"), field("requestId", "1b0f"))
         .info("Stage done", field("stage", "login"), field("milliseconds", 40), field("ok", true));
     assertThat(writes.writes)
         .containsExactly(
@@ -110,7 +110,8 @@ final class LogTest {
 
   @Test
   void unexpectedFailureIsLoggedWithItsStack() {
-    log.unexpected("Run failed", new IllegalStateException("why", new IOException("deep")));
+    log.errorWithStackTrace(
+        "Run failed", new IllegalStateException("why", new IOException("deep")));
     assertThat(writes.writes.getFirst().lines()).hasSize(1);
     assertThat(parsed().get("error").getAsString()).startsWith("IllegalStateException: why");
     assertThat(parsed().get("stack").getAsString())
@@ -120,7 +121,7 @@ final class LogTest {
 
   @Test
   void longStackIsShortened() {
-    log.unexpected("Run failed", new IllegalStateException("x".repeat(100_000)));
+    log.errorWithStackTrace("Run failed", new IllegalStateException("x".repeat(100_000)));
     assertThat(parsed().get("stack").getAsString())
         .hasSizeLessThan(33_000)
         .endsWith("... (shortened)");

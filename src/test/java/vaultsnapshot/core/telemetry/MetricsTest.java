@@ -22,7 +22,7 @@ final class MetricsTest {
   /** CloudWatch user guide, 'Specification: Embedded metric format'. */
   @Test
   void lineHasTheEmbeddedMetricFormat() {
-    metrics.writeAudit(1, 0);
+    metrics.writeAuditProblems(1, 0);
     assertThat(JsonParser.parseString(out.toString(StandardCharsets.UTF_8)))
         .isEqualTo(
             JsonParser.parseString(
@@ -37,7 +37,7 @@ final class MetricsTest {
 
   @Test
   void firstSnapshotHasNoSizeDrop() {
-    metrics.writeStored(true, Optional.empty());
+    metrics.writeBackupStored(true, Optional.empty());
     assertThat(line().has("SizeDropPercent")).isFalse();
     assertThat(line().get("ClusterChanged").getAsInt()).isEqualTo(1);
   }

@@ -109,7 +109,7 @@ final class ElectionWaitTest {
   }
 
   private URI choose(URI... addresses) throws Exception {
-    return wait.forCommand(client(addresses)::chooseAddress, () -> notes++).address();
+    return wait.searchForCommand(client(addresses)::chooseAddress, () -> notes++).address();
   }
 
   private VaultClient client(URI... addresses) {

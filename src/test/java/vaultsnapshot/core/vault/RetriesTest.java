@@ -77,7 +77,7 @@ final class RetriesTest {
 
   private Retries retries(Duration time) {
     return new Retries(
-        Retries.FOR_SNAPSHOTS,
+        Retries.SNAPSHOT_DELAYS,
         () -> now,
         pauses::add,
         Log.to(new PrintStream(log), () -> now),

@@ -158,8 +158,8 @@ final class SnapshotDownloadTest {
     // The client has eight connections for each address.
     for (int i = 0; i < 8; i++) {
       Instant soon = Instant.now().plusMillis(100);
-      assertThatThrownBy(
-              () -> client.session(activeNode(node.address()), TOKEN).withDeadline(soon).download())
+      assertThatThrownBy(() ->
+              client.session(activeNode(node.address()), TOKEN).withDeadline(soon).startDownload())
           .is(TEMPORARY)
           .hasMessageContaining("run timed out");
     }
@@ -168,7 +168,7 @@ final class SnapshotDownloadTest {
         client
             .session(activeNode(node.address()), TOKEN)
             .withDeadline(inFiveSeconds())
-            .download()) {
+            .startDownload()) {
       assertThat(download.nodeAddress()).isEqualTo(node.address());
     }
   }

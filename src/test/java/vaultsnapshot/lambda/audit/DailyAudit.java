@@ -38,8 +38,8 @@ public final class DailyAudit {
     check.checkDecrease();
     List<AuditRecord.AuditedSnapshot> snapshots =
         new TagCheck(catalog, listing, now, problems, log)
-            .run(Audit.candidates(listing.snapshots(), previous)).stream()
-                .map(ReadBack.TrackedSnapshot::audited)
+            .run(Audit.pairWithRecord(listing.snapshots(), previous)).stream()
+                .map(ReadBackCheck.TrackedSnapshot::audited)
                 .toList();
     previous =
         Optional.of(
@@ -48,13 +48,13 @@ public final class DailyAudit {
                 snapshots,
                 losses,
                 problems.texts(),
-                problems.coded(),
+                problems.codedProblems(),
                 List.of(),
                 Optional.empty(),
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(check.days().text()),
+                Optional.of(check.retentionDays().text()),
                 Optional.empty()));
     newProblems = problems.newCount();
     return problems.texts();

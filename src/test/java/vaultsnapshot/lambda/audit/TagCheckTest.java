@@ -20,7 +20,7 @@ import vaultsnapshot.core.catalog.SnapshotListing;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
-import vaultsnapshot.lambda.audit.ReadBack.TrackedSnapshot;
+import vaultsnapshot.lambda.audit.ReadBackCheck.TrackedSnapshot;
 import vaultsnapshot.support.backup.BackupFixture;
 import vaultsnapshot.support.fakes.FakeBucket;
 

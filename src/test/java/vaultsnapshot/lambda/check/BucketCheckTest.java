@@ -392,7 +392,7 @@ final class BucketCheckTest {
     bucket.configured(
         "lifecycle",
         "<LifecycleConfiguration>" + String.join("", rules) + "</LifecycleConfiguration>");
-    return new BucketCheck(bucket.bucket(settings)).checks();
+    return new BucketCheck(bucket.bucket(settings)).runChecks();
   }
 
   private static List<String> completeRules() {

@@ -444,7 +444,8 @@ final class SetupCheckTest {
   private static List<String> names(SetupReport checks, SetupReport.Result result) {
     return checks.checks().stream()
         .filter(check -> check.result() == result)
-        .filter(check -> result != NOT_TRIED || !check.finding().equals(SetupReport.AWAITS_BACKUP))
+        .filter(check ->
+            result != NOT_TRIED || !check.finding().equals(SetupReport.NEEDS_BACKUP_MESSAGE))
         .map(SetupReport.Check::name)
         .toList();
   }

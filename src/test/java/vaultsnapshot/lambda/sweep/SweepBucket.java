@@ -97,7 +97,7 @@ final class SweepBucket implements AutoCloseable {
             ARCHIVE.length,
             Optional.of(content.crc32c()),
             metadata,
-            BucketObject.STANDARD,
+            BucketObject.STANDARD_STORAGE_CLASS,
             BucketObject.Availability.READABLE,
             Optional.empty(),
             Optional.empty());

@@ -167,7 +167,7 @@ public final class BackupFixture implements AutoCloseable {
   public Receipt runInCli(BackupRequest request)
       throws IOException, BackupException, InterruptedException {
     Instant deadline = Instant.now().plus(timeLimit);
-    SecretSource given = new SecretSource.Given(secretStore().read(deadline));
+    SecretSource given = new SecretSource.FromEnvironment(secretStore().read(deadline));
     return new Backup(dependencies(given)).run(request, deadline, deadline.plusSeconds(20));
   }
 

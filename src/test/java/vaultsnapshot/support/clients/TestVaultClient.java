@@ -138,7 +138,7 @@ public final class TestVaultClient implements AutoCloseable {
 
   public SnapshotDownload download(ActiveNode node, VaultToken token)
       throws IOException, InterruptedException {
-    return session(node, token).download();
+    return session(node, token).startDownload();
   }
 
   public SessionEndResult revoke(ActiveNode node, VaultToken token) throws InterruptedException {

@@ -616,6 +616,6 @@ public final class FakeBucket implements AutoCloseable {
   }
 
   private static String crc32c(ByteString content) {
-    return Crc32c.of(content.toByteArray(), content.size());
+    return Crc32c.base64Of(content.toByteArray(), content.size());
   }
 }

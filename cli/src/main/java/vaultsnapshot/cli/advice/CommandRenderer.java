@@ -40,11 +40,11 @@ public record CommandRenderer(
     String sharedOptions,
     String historyOption,
     int parallelism,
-    Optional<Path> spareKey) {
-  private static final int MAX_HISTORY_PATHS = 5;
+    Optional<Path> spareKeyFile) {
+  private static final int MAX_DIFF_PATHS = 5;
 
   /** A setting that a suggested command takes over from the running one. */
-  public enum Inherited {
+  public enum InheritedSetting {
     SHARED_OPTIONS,
     HISTORY,
     SPARE_KEY,
@@ -53,27 +53,30 @@ public record CommandRenderer(
   }
 
   /** Returns the settings that a command accepts. A test compares them with its options. */
-  public static Set<Inherited> inheritedBy(String command) {
+  public static Set<InheritedSetting> inheritedBy(String command) {
     return switch (command) {
-      case "recover" -> Set.of(Inherited.values());
+      case "recover" -> Set.of(InheritedSetting.values());
       case "undo" ->
           Set.of(
-              Inherited.SHARED_OPTIONS,
-              Inherited.HISTORY,
-              Inherited.PARALLELISM,
-              Inherited.NAMESPACE);
+              InheritedSetting.SHARED_OPTIONS,
+              InheritedSetting.HISTORY,
+              InheritedSetting.PARALLELISM,
+              InheritedSetting.NAMESPACE);
       case "diff", "kv" ->
           Set.of(
-              Inherited.SHARED_OPTIONS,
-              Inherited.HISTORY,
-              Inherited.SPARE_KEY,
-              Inherited.NAMESPACE);
+              InheritedSetting.SHARED_OPTIONS,
+              InheritedSetting.HISTORY,
+              InheritedSetting.SPARE_KEY,
+              InheritedSetting.NAMESPACE);
       case "verify", "usage", "open", "restore" ->
-          Set.of(Inherited.SHARED_OPTIONS, Inherited.HISTORY, Inherited.SPARE_KEY);
-      case "list" -> Set.of(Inherited.SHARED_OPTIONS, Inherited.HISTORY);
-      case "show" -> Set.of(Inherited.NAMESPACE);
+          Set.of(
+              InheritedSetting.SHARED_OPTIONS,
+              InheritedSetting.HISTORY,
+              InheritedSetting.SPARE_KEY);
+      case "list" -> Set.of(InheritedSetting.SHARED_OPTIONS, InheritedSetting.HISTORY);
+      case "show" -> Set.of(InheritedSetting.NAMESPACE);
       case "raft", "end-pause" -> Set.of();
-      default -> Set.of(Inherited.SHARED_OPTIONS);
+      default -> Set.of(InheritedSetting.SHARED_OPTIONS);
     };
   }
 
@@ -82,27 +85,27 @@ public record CommandRenderer(
   }
 
   public static CommandRenderer of(
-      CommandContext context, int parallelism, Optional<Path> spareKey) {
+      CommandContext context, int parallelism, Optional<Path> spareKeyFile) {
     Map<String, String> addresses =
         Stream.of("VAULT_ADDR", "BAO_ADDR")
             .filter(name -> !context.variables().getOrDefault(name, "").isBlank())
             .collect(
                 Collectors.toMap(name -> name, name -> context.variables().getOrDefault(name, "")));
     return new CommandRenderer(
-        CommandContext.program(),
+        CommandContext.programName(),
         context.namespace(),
         addresses,
         /* alwaysNamesCluster= */ false,
         context.bucketOptionsToSuggest(),
         context.historyOption().optionToSuggest(),
         parallelism,
-        spareKey);
+        spareKeyFile);
   }
 
   /** Returns a renderer for the running command's own words, which already have its options. */
   static CommandRenderer withoutOptions(CommandContext context) {
     return new CommandRenderer(
-        CommandContext.program(),
+        CommandContext.programName(),
         context.namespace(),
         of(context).addresses(),
         /* alwaysNamesCluster= */ false,
@@ -120,7 +123,7 @@ public record CommandRenderer(
   /** Returns a renderer for this namespace that carries over nothing from the running command. */
   public static CommandRenderer plain(String namespace) {
     return new CommandRenderer(
-        CommandContext.program(),
+        CommandContext.programName(),
         namespace,
         Map.of(),
         /* alwaysNamesCluster= */ false,
@@ -140,7 +143,7 @@ public record CommandRenderer(
         sharedOptions,
         historyOption,
         parallelism,
-        spareKey);
+        spareKeyFile);
   }
 
   /**
@@ -148,18 +151,18 @@ public record CommandRenderer(
    * variable that the user set, because the CLI refuses two that disagree.
    */
   public CommandRenderer withAddress(URI address) {
-    Map<String, String> others =
+    Map<String, String> newAddresses =
         (addresses.isEmpty() ? Stream.of("VAULT_ADDR") : addresses.keySet().stream())
             .collect(Collectors.toMap(name -> name, _ -> address.toString()));
     return new CommandRenderer(
         program,
         namespace,
-        others,
+        newAddresses,
         /* alwaysNamesCluster= */ true,
         sharedOptions,
         historyOption,
         parallelism,
-        spareKey);
+        spareKeyFile);
   }
 
   /** Returns a renderer for commands whose paths start at the root namespace. */
@@ -172,7 +175,7 @@ public record CommandRenderer(
         sharedOptions,
         historyOption,
         parallelism,
-        spareKey);
+        spareKeyFile);
   }
 
   /**
@@ -193,7 +196,7 @@ public record CommandRenderer(
   }
 
   private String line(CommandWords words) {
-    return line(words.toList().orElseThrow());
+    return line(words.toListIfTypeable().orElseThrow());
   }
 
   /** Returns a command with these arguments, for the end of a sentence or a JSON field. */
@@ -202,21 +205,22 @@ public record CommandRenderer(
   }
 
   public String inline(List<String> arguments) {
-    Set<Inherited> inherited = inheritedBy(arguments.getFirst());
+    Set<InheritedSetting> inheritedSettings = inheritedBy(arguments.getFirst());
     List<String> words = new ArrayList<>(arguments);
-    if (spareKey.isPresent() && inherited.contains(Inherited.SPARE_KEY)) {
-      words.addAll(List.of("--spare-key", spareKey.get().toString()));
+    if (spareKeyFile.isPresent() && inheritedSettings.contains(InheritedSetting.SPARE_KEY)) {
+      words.addAll(List.of("--spare-key", spareKeyFile.get().toString()));
     }
-    if (parallelism != ParallelCalls.DEFAULT_THREADS && inherited.contains(Inherited.PARALLELISM)) {
+    if (parallelism != ParallelCalls.DEFAULT_THREADS
+        && inheritedSettings.contains(InheritedSetting.PARALLELISM)) {
       words.addAll(List.of("--parallelism", Integer.toString(parallelism)));
     }
     return "%s%s %s%s%s"
         .formatted(
             variablesFor(arguments),
             program,
-            words.stream().map(SafeText::word).collect(Collectors.joining(" ")),
-            inherited.contains(Inherited.HISTORY) ? historyOption : "",
-            inherited.contains(Inherited.SHARED_OPTIONS) ? sharedOptions : "");
+            words.stream().map(SafeText::quote).collect(Collectors.joining(" ")),
+            inheritedSettings.contains(InheritedSetting.HISTORY) ? historyOption : "",
+            inheritedSettings.contains(InheritedSetting.SHARED_OPTIONS) ? sharedOptions : "");
   }
 
   /**
@@ -224,12 +228,12 @@ public record CommandRenderer(
    * command only, so a command that writes without asking never relies on those of the shell.
    */
   private String variablesFor(List<String> arguments) {
-    boolean needsTarget =
+    boolean namesCluster =
         alwaysNamesCluster
             || arguments.stream().anyMatch(word -> word.matches("(-y|--yes|--confirm)(=.*)?"));
-    Map<String, String> variables = new TreeMap<>(needsTarget ? addresses : Map.of());
-    if (inheritedBy(arguments.getFirst()).contains(Inherited.NAMESPACE)
-        && (needsTarget || !namespace.isEmpty())) {
+    Map<String, String> variables = new TreeMap<>(namesCluster ? addresses : Map.of());
+    if (inheritedBy(arguments.getFirst()).contains(InheritedSetting.NAMESPACE)
+        && (namesCluster || !namespace.isEmpty())) {
       // An empty value wouldn't override BAO_NAMESPACE.
       variables.put("VAULT_NAMESPACE", namespace.isEmpty() ? "root" : namespace);
       if (!namespace.isEmpty()) {
@@ -242,62 +246,62 @@ public record CommandRenderer(
 
   private static String assignments(Map<String, String> variables) {
     return variables.entrySet().stream()
-        .map(variable -> variable.getKey() + "=" + SafeText.word(variable.getValue()) + " ")
+        .map(variable -> variable.getKey() + "=" + SafeText.quote(variable.getValue()) + " ")
         .collect(Collectors.joining());
   }
 
-  private CommandWords words(String... start) {
-    return new CommandWords(namespace, start);
+  private CommandWords startCommand(String... firstWords) {
+    return new CommandWords(namespace, firstWords);
   }
 
   /** Returns a {@code diff --since} command that shows when the data at these paths changed. */
-  public String diffSince(List<FullPath> paths) {
-    return words("diff", "--since", "7d")
-        .each("--path", paths)
-        .toList()
-        .filter(_ -> paths.size() <= MAX_HISTORY_PATHS)
+  public String diffSinceLine(List<FullPath> paths) {
+    return startCommand("diff", "--since", "7d")
+        .addOptionPerPath("--path", paths)
+        .toListIfTypeable()
+        .filter(_ -> paths.size() <= MAX_DIFF_PATHS)
         .map(this::line)
-        .orElseGet(() -> line(words("diff", "--since", "7d")));
+        .orElseGet(() -> line(startCommand("diff", "--since", "7d")));
   }
 
   /**
    * Returns the command that compares two snapshots.
    *
-   * @param to the second snapshot, or empty to compare with the running cluster
+   * @param toSnapshot the second snapshot, or empty to compare with the running cluster
    */
-  public String diff(String from, Optional<String> to, List<String> options) {
-    CommandWords words = words("diff").file(from);
-    to.ifPresent(words::file);
+  public String diffLine(String fromSnapshot, Optional<String> toSnapshot, List<String> options) {
+    CommandWords words = startCommand("diff").addFile(fromSnapshot);
+    toSnapshot.ifPresent(words::addFile);
     options.forEach(words::add);
     return line(words);
   }
 
-  public Optional<String> readVersion(FullPath path, String version, String snapshot) {
-    return words("kv", "get")
-        .path(path)
+  public Optional<String> kvGetVersionLine(FullPath path, String version, String snapshot) {
+    return startCommand("kv", "get")
+        .addPath(path)
         .add("--secret-version", version, "--snapshot")
-        .file(snapshot)
-        .toList()
+        .addFile(snapshot)
+        .toListIfTypeable()
         .map(this::line);
   }
 
-  public String show(Path savedPlan) {
-    return line(words("show").file(savedPlan.toString()));
+  public String showPlanLine(Path savedPlan) {
+    return line(startCommand("show").addFile(savedPlan.toString()));
   }
 
-  public String apply(String subcommand, Path savedPlan) {
-    return line(words(subcommand, "--plan").file(savedPlan.toString()));
+  public String applyPlanLine(String subcommand, Path savedPlan) {
+    return line(startCommand(subcommand, "--plan").addFile(savedPlan.toString()));
   }
 
-  public String path(FullPath path) {
-    return SafeText.word(path.relativeTo(namespace));
+  public String quotedPath(FullPath path) {
+    return SafeText.quote(path.relativeTo(namespace));
   }
 
-  public String vault(String subcommand, String arguments) {
+  public String namespacedVaultLine(String subcommand, String arguments) {
     return "\n  vault %s %s%s"
         .formatted(
             subcommand,
-            namespace.isEmpty() ? "" : "-namespace=" + SafeText.word(namespace) + " ",
+            namespace.isEmpty() ? "" : "-namespace=" + SafeText.quote(namespace) + " ",
             arguments);
   }
 
@@ -315,22 +319,25 @@ public record CommandRenderer(
             assignments(variables),
             namespace.isEmpty() ? "" : "VAULT_NAMESPACE= BAO_NAMESPACE= ",
             binary,
-            arguments.stream().map(SafeText::word).collect(Collectors.joining(" ")));
+            arguments.stream().map(SafeText::quote).collect(Collectors.joining(" ")));
   }
 
   /** Returns the commands that show the aliases of an entity or group, and delete one of them. */
-  public String deleteAlias(FullPath owner) {
-    Optional<IdentityPath> identity = IdentityPath.byName(owner.text());
+  public String deleteAliasLines(FullPath owner) {
+    Optional<IdentityPath> identity = IdentityPath.parseIfByName(owner.text());
     FullPath alias =
         identity
-            .map(it -> new FullPath(it.mount() + it.kind() + "-alias/id/ALIAS_ID"))
+            .map(identityPath ->
+                new FullPath(identityPath.mountPath() + identityPath.kind() + "-alias/id/ALIAS_ID"))
             .orElse(owner);
     if (identity.isEmpty() || UrlPaths.worksInCommand(owner.text())) {
-      return vault("read -format=json", path(owner)) + vault("delete", path(alias));
+      return namespacedVaultLine("read -format=json", quotedPath(owner))
+          + namespacedVaultLine("delete", quotedPath(alias));
     }
-    FullPath lookup = new FullPath(identity.get().mount() + "lookup/" + identity.get().kind());
+    FullPath lookup = new FullPath(identity.get().mountPath() + "lookup/" + identity.get().kind());
     String name = "name=" + identity.get().name().orElseThrow();
-    return vault("write -format=json", path(lookup) + " " + SafeText.word(name))
-        + vault("delete", path(alias));
+    return namespacedVaultLine(
+            "write -format=json", quotedPath(lookup) + " " + SafeText.quote(name))
+        + namespacedVaultLine("delete", quotedPath(alias));
   }
 }

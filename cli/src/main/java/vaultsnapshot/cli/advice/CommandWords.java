@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import vaultsnapshot.cli.context.SecretPath;
+import vaultsnapshot.cli.context.SecretPathConverter;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
@@ -24,13 +24,13 @@ public final class CommandWords {
   private final List<String> words = new ArrayList<>();
   private boolean isTypeable = true;
 
-  public CommandWords(String namespace, String... start) {
+  public CommandWords(String namespace, String... firstWords) {
     this.namespace = namespace;
-    add(start);
+    add(firstWords);
   }
 
-  public CommandWords add(String... more) {
-    words.addAll(List.of(more));
+  public CommandWords add(String... moreWords) {
+    words.addAll(List.of(moreWords));
     return this;
   }
 
@@ -38,29 +38,30 @@ public final class CommandWords {
    * Adds a file name or another argument that selects a snapshot. Prepends "./" if the parser would
    * misread its first character.
    */
-  public CommandWords file(String name) {
+  public CommandWords addFile(String name) {
     return add(MISREAD_START.matcher(name).lookingAt() ? "./" + name : name);
   }
 
   /**
    * Adds an option, and attaches its value if the parser would misread that as a word of its own.
    */
-  public CommandWords option(String name, String value) {
+  public CommandWords addOption(String name, String value) {
     return MISREAD_START.matcher(value).lookingAt() ? add(name + "=" + value) : add(name, value);
   }
 
-  public CommandWords path(FullPath path) {
-    String typed = path.relativeTo(namespace);
-    String word = MISREAD_START.matcher(typed).lookingAt() ? "/" + typed : typed;
+  public CommandWords addPath(FullPath path) {
+    String relativePath = path.relativeTo(namespace);
+    String word =
+        MISREAD_START.matcher(relativePath).lookingAt() ? "/" + relativePath : relativePath;
     isTypeable &=
-        !SecretPath.strip(word).isEmpty()
-            && FullPath.of(namespace, new SecretPath().convert(word)).equals(path);
+        !SecretPathConverter.strip(word).isEmpty()
+            && FullPath.of(namespace, new SecretPathConverter().convert(word)).equals(path);
     return add(word);
   }
 
   /** Adds the option once for each path. */
-  public CommandWords each(String option, Collection<FullPath> paths) {
-    paths.stream().sorted().forEach(path -> add(option).path(path));
+  public CommandWords addOptionPerPath(String option, Collection<FullPath> paths) {
+    paths.stream().sorted().forEach(path -> add(option).addPath(path));
     return this;
   }
 
@@ -68,7 +69,7 @@ public final class CommandWords {
    * Returns the arguments, or nothing if the CLI would parse one of the added paths as a different
    * path.
    */
-  public Optional<List<String>> toList() {
+  public Optional<List<String>> toListIfTypeable() {
     return Optional.of(List.copyOf(words)).filter(_ -> isTypeable);
   }
 }

@@ -17,16 +17,16 @@ public final class SafeText {
    * The longest quoted text whose spaces are printed unescaped. A longer text could wrap at the
    * terminal's edge, and its second part could then imitate a line of the plan.
    */
-  private static final int MAX_WITH_SPACES = 48;
+  private static final int MAX_LENGTH_WITH_SPACES = 48;
 
   private static final Pattern SPACE = Pattern.compile("[\\p{Zs}\\u2800\\u3164]");
 
   private SafeText() {}
 
   /** Quotes a text as a single shell word, and escapes its spaces if it is long. */
-  public static String word(String text) {
+  public static String quote(String text) {
     String quoted = Printable.shellWord(text);
-    if (quoted.length() <= MAX_WITH_SPACES || !SPACE.matcher(quoted).find()) {
+    if (quoted.length() <= MAX_LENGTH_WITH_SPACES || !SPACE.matcher(quoted).find()) {
       return quoted;
     }
     return SPACE
@@ -35,7 +35,7 @@ public final class SafeText {
             space -> HexFormat.of().withPrefix("\\\\x").formatHex(space.group().getBytes(UTF_8)));
   }
 
-  public static String words(Collection<String> texts) {
-    return texts.stream().map(SafeText::word).collect(Collectors.joining(", "));
+  public static String quoteAndJoin(Collection<String> texts) {
+    return texts.stream().map(SafeText::quote).collect(Collectors.joining(", "));
   }
 }

@@ -49,7 +49,7 @@ public record TypedLine(CommandSpec command, List<String> words) {
   }
 
   /** Returns the indexes of the words that are neither options nor their values. */
-  public List<Integer> positionals() {
+  public List<Integer> positionalIndexes() {
     List<Integer> indexes = new ArrayList<>();
     int end = endOfOptions();
     for (int i = 0; i < words.size(); i++) {
@@ -78,12 +78,12 @@ public record TypedLine(CommandSpec command, List<String> words) {
     return Optional.ofNullable(command.optionsMap().get(name));
   }
 
-  /** Replaces the words from {@code first} to {@code last}, including both. */
-  public TypedLine replace(int first, int last, String... replacement) {
-    List<String> edited = new ArrayList<>(words.subList(0, first));
-    edited.addAll(List.of(replacement));
-    edited.addAll(words.subList(last + 1, words.size()));
-    return new TypedLine(command, edited);
+  /** Replaces the words from {@code firstIndex} to {@code lastIndex}, including both. */
+  public TypedLine replace(int firstIndex, int lastIndex, String... replacement) {
+    List<String> editedWords = new ArrayList<>(words.subList(0, firstIndex));
+    editedWords.addAll(List.of(replacement));
+    editedWords.addAll(words.subList(lastIndex + 1, words.size()));
+    return new TypedLine(command, editedWords);
   }
 
   public TypedLine insert(int index, String word) {
@@ -95,53 +95,53 @@ public record TypedLine(CommandSpec command, List<String> words) {
   }
 
   /** Removes an option and its value. */
-  public TypedLine without(String option) {
-    List<String> kept = new ArrayList<>();
+  public TypedLine withoutOption(String option) {
+    List<String> keptWords = new ArrayList<>();
     for (int i = 0; i < words.size(); i++) {
       if (!belongsTo(i, option)) {
-        kept.add(word(i));
+        keptWords.add(word(i));
       }
     }
-    return new TypedLine(command, kept);
+    return new TypedLine(command, keptWords);
   }
 
   /** Returns the same line, but one that only shows its plan. */
   public TypedLine asDryRun() {
-    TypedLine line = without("--dry-run");
+    TypedLine line = withoutOption("--dry-run");
     int end = line.endOfOptions();
     return line.replace(end, end - 1, "--dry-run");
   }
 
   /** Returns a word for a message, in quotes, or a placeholder if it may be a secret. */
-  public String quote(int index) {
+  public String quotedWord(int index) {
     String word = word(index);
     if (SecretLookalikes.mayBeSecret(word)) {
       return "An argument (hidden: looks like a secret)";
     }
-    String quoted = SafeText.word(word);
+    String quoted = SafeText.quote(word);
     return quoted.equals(word) ? "'" + word + "'" : quoted;
   }
 
   /** Returns a refusal that ends with this line, as the one that was probably meant. */
-  public InvalidInputException suggestAfter(String problem, CommandContext context) {
-    return new InvalidInputException(problem + suggestAsMeant(context));
+  public InvalidInputException errorWithSuggestion(String problem, CommandContext context) {
+    return new InvalidInputException(problem + probablyMeantAdvice(context));
   }
 
-  public String suggestAsMeant(CommandContext context) {
-    return suggest("You probably meant:", context);
+  public String probablyMeantAdvice(CommandContext context) {
+    return suggestionText("You probably meant:", context);
   }
 
   /**
    * Returns a space, the introduction, and this line as a command to paste. Returns an empty string
    * if the line may contain a secret.
    */
-  public String suggest(String introduction, CommandContext context) {
+  public String suggestionText(String introduction, CommandContext context) {
     if (words.stream().anyMatch(SecretLookalikes::mayBeSecret)) {
       return "";
     }
     List<String> arguments = new ArrayList<>(namesOf(command));
     // A guess must not confirm downtime, a restore or an undo, whose period could be too long.
-    TypedLine guess = without("--confirm");
+    TypedLine guess = withoutOption("--confirm");
     for (int i = 0; i < guess.words.size(); i++) {
       // The parser would read @NAME as a file of arguments.
       boolean needsEscape = i < guess.endOfOptions() && guess.word(i).matches("(?s)@.+");

@@ -11,17 +11,17 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * @param address a single address, because {@code vault} accepts no list
  */
 public record VaultCommands(String address) {
-  public Optional<String> rollback(String namespace, FullPath secret, long version) {
+  public Optional<String> rollbackLine(String namespace, FullPath secret, long version) {
     return line("kv rollback -version=" + version, namespace, secret);
   }
 
-  public Optional<String> delete(String namespace, FullPath item) {
+  public Optional<String> deleteLine(String namespace, FullPath item) {
     return line("delete", namespace, item);
   }
 
-  public Optional<String> destroySecretId(String namespace, FullPath role, String accessor) {
+  public Optional<String> destroySecretIdLine(String namespace, FullPath role, String accessor) {
     return line("write", namespace, role.resolve("/secret-id-accessor/destroy"))
-        .map(command -> command + " secret_id_accessor=" + SafeText.word(accessor));
+        .map(command -> command + " secret_id_accessor=" + SafeText.quote(accessor));
   }
 
   /** Returns nothing if {@code vault} would take the path for another, or for an option. */
@@ -32,8 +32,8 @@ public record VaultCommands(String address) {
             "\n  vault %s -address=%s -namespace=%s %s"
                 .formatted(
                     command,
-                    SafeText.word(address),
-                    SafeText.word(namespace),
-                    SafeText.word(path)));
+                    SafeText.quote(address),
+                    SafeText.quote(namespace),
+                    SafeText.quote(path)));
   }
 }

@@ -29,10 +29,11 @@ public sealed interface Answer {
    *
    * @param hasTime whether the user typed the time at which they start
    */
-  record Older(OlderSnapshots snapshots, boolean hasTime) implements OtherPlan {
+  record OlderSearch(OlderSnapshots snapshots, boolean hasTime) implements OtherPlan {
 
     /** Returns the snapshot that {@code --snapshot} would select for the typed time. */
-    public Optional<SnapshotHistory.Entry> atTypedTime() throws IOException, InterruptedException {
+    public Optional<SnapshotHistory.Entry> findAtTypedTime()
+        throws IOException, InterruptedException {
       return hasTime
           ? snapshots.newestFirst().stream()
               .filter(entry -> !entry.isPreRestoreBackup())

@@ -21,17 +21,18 @@ import vaultsnapshot.recovery.plan.PlannedChange;
  */
 public final class BackupDecider {
   private final ClusterAccess access;
-  private final boolean isSkipped;
+  private final boolean skipsBackup;
   private final Task<TokenStatus> tokenStatus = Task.memoize(this::lookUpToken);
-  private final Task<PlanReport.Backup> permission = Task.memoize(this::checkPermission);
+  private final Task<PlanReport.BackupDecision> backupIfPermitted =
+      Task.memoize(this::decideByPermission);
 
-  BackupDecider(ClusterAccess access, boolean isSkipped) {
+  BackupDecider(ClusterAccess access, boolean skipsBackup) {
     this.access = access;
-    this.isSkipped = isSkipped;
+    this.skipsBackup = skipsBackup;
   }
 
   /** Looks up the user's token, once for the whole command. */
-  public TokenStatus tokenStatus() throws IOException, InterruptedException {
+  public TokenStatus readTokenStatus() throws IOException, InterruptedException {
     return tokenStatus.run();
   }
 
@@ -40,57 +41,59 @@ public final class BackupDecider {
    * optional request, to make up for the lookup.
    */
   public boolean tokenMayRunOutOfUses() throws IOException, InterruptedException {
-    return tokenStatus().hasUseLimit() || tokenStatus().equals(TokenStatus.UNKNOWN);
+    return readTokenStatus().hasUseLimit() || readTokenStatus().equals(TokenStatus.UNKNOWN);
   }
 
-  Optional<PlanReport.Backup> forPlan(Plan plan) throws IOException, InterruptedException {
+  Optional<PlanReport.BackupDecision> decideFor(Plan plan)
+      throws IOException, InterruptedException {
     if (!plan.replacesData()) {
       return Optional.empty();
     }
     if (plan.changes().stream().anyMatch(PlannedChange::needsPause)) {
-      return Optional.of(isSkipped ? PlanReport.Backup.ONLY_OF_PAUSE : PlanReport.Backup.TAKEN);
+      return Optional.of(
+          skipsBackup ? PlanReport.BackupDecision.ONLY_OF_PAUSE : PlanReport.BackupDecision.TAKEN);
     }
-    return Optional.of(isSkipped ? PlanReport.Backup.SKIPPED : permission.run());
+    return Optional.of(skipsBackup ? PlanReport.BackupDecision.SKIPPED : backupIfPermitted.run());
   }
 
   private TokenStatus lookUpToken() throws IOException, InterruptedException {
     try {
       return access.api().lookUpToken();
-    } catch (VaultException unavailable) {
+    } catch (VaultException lookupFailure) {
       return TokenStatus.UNKNOWN;
     }
   }
 
-  private PlanReport.Backup checkPermission() throws IOException, InterruptedException {
+  private PlanReport.BackupDecision decideByPermission() throws IOException, InterruptedException {
     if (tokenMayRunOutOfUses()) {
-      return tokenStatus().hasUseLimit()
-          ? PlanReport.Backup.LIMITED_TOKEN
-          : PlanReport.Backup.UNKNOWN_TOKEN;
+      return readTokenStatus().hasUseLimit()
+          ? PlanReport.BackupDecision.LIMITED_TOKEN
+          : PlanReport.BackupDecision.UNKNOWN_TOKEN;
     }
-    if (!tokenStatus().namespace().isEmpty()) {
-      return PlanReport.Backup.DENIED;
+    if (!readTokenStatus().namespace().isEmpty()) {
+      return PlanReport.BackupDecision.DENIED;
     }
     try {
       JsonObject response =
           access
               .api()
               .inNamespace("")
-              .write("sys/capabilities-self", Json.of("path", PermissionCheck.SNAPSHOT));
+              .write("sys/capabilities-self", Json.of("path", PermissionCheck.SNAPSHOT_PATH));
       return Collections.disjoint(Json.texts(response, "capabilities"), List.of("root", "read"))
-          ? PlanReport.Backup.DENIED
-          : checkActiveNode();
-    } catch (VaultException unknown) {
-      return PlanReport.Backup.UNKNOWN_TOKEN;
+          ? PlanReport.BackupDecision.DENIED
+          : decideByActiveNode();
+    } catch (VaultException checkFailure) {
+      return PlanReport.BackupDecision.UNKNOWN_TOKEN;
     }
   }
 
   /** A standby forwards writes, but only the active node serves a current snapshot. */
-  private PlanReport.Backup checkActiveNode() throws InterruptedException {
+  private PlanReport.BackupDecision decideByActiveNode() throws InterruptedException {
     try {
       access.vault().withDeadline(Deadlines.forLookup()).findActiveNode();
-      return PlanReport.Backup.TAKEN;
+      return PlanReport.BackupDecision.TAKEN;
     } catch (VaultException unreachable) {
-      return PlanReport.Backup.NO_ACTIVE_NODE;
+      return PlanReport.BackupDecision.NO_ACTIVE_NODE;
     }
   }
 }

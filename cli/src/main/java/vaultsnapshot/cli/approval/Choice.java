@@ -29,17 +29,17 @@ public record Choice(String label, String keywordPattern, Action action) {
    * Returns this option with a refusal of any argument, which the user would expect to narrow it.
    * The rest of the label doesn't count as one.
    */
-  public Choice withoutArgument(Runnable refusal) {
+  public Choice withArgumentRefused(Runnable onRefusal) {
     List<String> labelWords = List.of(label.replaceAll("[\\[\\]]", "").split(" ", -1));
     return new Choice(
         label,
         keywordPattern,
         argument -> {
-          List<String> typed = List.of(argument.toLowerCase(Locale.ROOT).split("\\s+", -1));
-          if (argument.isEmpty() || labelWords.containsAll(typed)) {
+          List<String> typedWords = List.of(argument.toLowerCase(Locale.ROOT).split("\\s+", -1));
+          if (argument.isEmpty() || labelWords.containsAll(typedWords)) {
             return action.run("");
           }
-          refusal.run();
+          onRefusal.run();
           return Optional.empty();
         });
   }

@@ -37,7 +37,7 @@ public record ClusterAccess(
     ScriptInput input,
     VaultClient vault,
     SnapshotGate gate,
-    Optional<Path> spareKey,
+    Optional<Path> spareKeyFile,
     Task<ServingAddress> servingAddress)
     implements ClusterConnection {
 
@@ -47,26 +47,26 @@ public record ClusterAccess(
       ScriptInput input,
       VaultClient vault,
       SnapshotGate gate,
-      Optional<Path> spareKey) {
+      Optional<Path> spareKeyFile) {
     this(
         context,
         input,
         vault,
         gate,
-        spareKey,
+        spareKeyFile,
         Task.memoize(() -> ClusterLogin.awaitLeader(context, vault::chooseAddress)));
   }
 
   /** Returns a client for Vault's API in the user's namespace ({@code VAULT_NAMESPACE}). */
   public DataApi api() throws IOException, InterruptedException {
-    return DataApi.of(vault, address(), ClusterLogin.token(context), context.namespace());
+    return DataApi.of(vault, address(), ClusterLogin.requireToken(context), context.namespace());
   }
 
   public URI address() throws IOException, InterruptedException {
     return servingAddress.run().address();
   }
 
-  PlanReport.Cluster describe() throws IOException, InterruptedException {
+  PlanReport.Cluster describeCluster() throws IOException, InterruptedException {
     SealStatus status = servingAddress.run().seal();
     return new PlanReport.Cluster(
         address().toString(),
@@ -75,8 +75,8 @@ public record ClusterAccess(
         context.namespace());
   }
 
-  public CommandRenderer commands() {
-    return CommandRenderer.of(context, vault.parallelism(), spareKey);
+  public CommandRenderer commandRenderer() {
+    return CommandRenderer.of(context, vault.parallelism(), spareKeyFile);
   }
 
   @Override
@@ -89,7 +89,7 @@ public record ClusterAccess(
           "This run started with the cluster at %s (ID %s), but the active node %s belongs to another cluster (ID %s). Check VAULT_ADDR"
               .formatted(address(), plannedId.get(), node.address(), node.clusterId()));
     }
-    return client.login(node, new Login.Token(ClusterLogin.token(context)));
+    return client.login(node, new Login.Token(ClusterLogin.requireToken(context)));
   }
 
   @Override
@@ -99,14 +99,14 @@ public record ClusterAccess(
   }
 
   @Override
-  public OpenSnapshot decrypt(SealedSnapshot.Archive fresh)
+  public OpenSnapshot decrypt(SealedSnapshot.Archive freshArchive)
       throws IOException, InterruptedException {
-    return input.readKeysBeforeAnswers(() -> LiveSnapshots.decrypt(fresh, gate));
+    return input.readKeysBeforeAnswers(() -> LiveSnapshots.decrypt(freshArchive, gate));
   }
 
   @Override
   public void reportDamage(List<DamagedRecord> records) {
-    context.warn(DamageWarning.ofCluster(records));
+    context.warn(DamageWarning.messageForCluster(records));
   }
 
   @Override

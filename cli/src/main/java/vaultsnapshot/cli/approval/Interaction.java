@@ -4,8 +4,8 @@ package vaultsnapshot.cli.approval;
  * Decides which questions a run of {@code recover} or {@code undo} may ask. Scripts pipe in their
  * answers, so allowing a new question without a terminal would break them.
  *
- * <p>{@code hasYesOption}, {@code hasConfirmOption}, {@code json} and {@code out} say whether the
- * command-line option of that name was given.
+ * <p>{@code hasYesOption}, {@code hasConfirmOption}, {@code hasJsonOption} and {@code hasOutOption}
+ * say whether the command-line option of that name was given.
  *
  * @param isDryRun whether {@code --dry-run} or {@code --out} was given
  * @param appliesSavedPlan whether the run applies a saved plan ({@code --plan})
@@ -15,8 +15,8 @@ public record Interaction(
     boolean isDryRun,
     boolean hasYesOption,
     boolean hasConfirmOption,
-    boolean json,
-    boolean out,
+    boolean hasJsonOption,
+    boolean hasOutOption,
     boolean appliesSavedPlan) {
 
   public enum Question {
@@ -69,7 +69,7 @@ public record Interaction(
       case OTHER_SEAL_KEY -> !isDryRun;
       case SEARCH_ABSENT -> !isDryRun && !needsSinglePlan();
       case PICK_INCIDENT -> isOnTerminal && !hasConfirmOption;
-      case WIDER_PERIOD -> out || (isOnTerminal && !hasConfirmOption);
+      case WIDER_PERIOD -> hasOutOption || (isOnTerminal && !hasConfirmOption);
     };
   }
 
@@ -82,6 +82,6 @@ public record Interaction(
    * run. Such a run can't search older snapshots, which would produce more plans.
    */
   public boolean needsSinglePlan() {
-    return json || out || appliesSavedPlan;
+    return hasJsonOption || hasOutOption || appliesSavedPlan;
   }
 }

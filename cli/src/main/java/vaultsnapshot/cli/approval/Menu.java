@@ -14,7 +14,7 @@ public record Menu(CommandContext context, List<Choice> choices) {
    * How many invalid answers in a row end the prompt. Retries are allowed because starting over
    * after a typo would mean entering the unseal keys again.
    */
-  private static final int ATTEMPTS = 3;
+  private static final int MAX_INVALID_ANSWERS = 3;
 
   /** Returns the line that lists the choices. */
   public String choicesLine() {
@@ -50,30 +50,33 @@ public record Menu(CommandContext context, List<Choice> choices) {
         "That doesn't match. Type the host name shown in the prompt, or q to quit.");
   }
 
-  private Answer ask(Task<String> question, List<String> yes, List<String> no, String correction)
+  private Answer ask(
+      Task<String> question, List<String> yesAnswers, List<String> noAnswers, String retryMessage)
       throws IOException, InterruptedException {
-    int mistakes = 0;
+    int mistakeCount = 0;
     while (true) {
-      String typed = question.run();
-      if (yes.stream().anyMatch(typed::equalsIgnoreCase)) {
+      String typedLine = question.run();
+      if (yesAnswers.stream().anyMatch(typedLine::equalsIgnoreCase)) {
         return Answer.Plain.YES;
       }
-      if (no.stream().anyMatch(typed::equalsIgnoreCase)) {
+      if (noAnswers.stream().anyMatch(typedLine::equalsIgnoreCase)) {
         return Answer.Plain.NO;
       }
-      if (typed.matches("(?i)q|quit")) {
+      if (typedLine.matches("(?i)q|quit")) {
         return Answer.Plain.QUIT;
       }
-      Optional<Choice> choice = choices.stream().filter(each -> each.matches(typed)).findFirst();
+      Optional<Choice> choice =
+          choices.stream().filter(each -> each.matches(typedLine)).findFirst();
       if (choice.isPresent()) {
-        Optional<Answer> answer = choice.get().action().run(typed.replaceFirst("\\S+", "").strip());
+        Optional<Answer> answer =
+            choice.get().action().run(typedLine.replaceFirst("\\S+", "").strip());
         if (answer.isPresent()) {
           return answer.get();
         }
-        mistakes = 0;
-      } else if (++mistakes < ATTEMPTS) {
+        mistakeCount = 0;
+      } else if (++mistakeCount < MAX_INVALID_ANSWERS) {
         // Don't print the answer, because the user may have pasted an unseal key.
-        context.warn(correction);
+        context.warn(retryMessage);
       } else {
         return Answer.Plain.MISTYPED;
       }

@@ -16,14 +16,14 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /**
  * A run without the paths that the user has excluded at the prompt.
  *
- * @param leftOut the paths that were dropped from the plan directly, and so aren't among the run's
- *     {@code --exclude} arguments
+ * @param leftOutPaths the paths that were dropped from the plan directly, and so aren't among the
+ *     run's {@code --exclude} arguments
  */
-record NarrowedRun(ReviewableRun run, Set<FullPath> leftOut) {
+record NarrowedRun(ReviewableRun run, Set<FullPath> leftOutPaths) {
 
-  static NarrowedRun leavingOut(ReviewableRun original, Set<FullPath> paths)
+  static NarrowedRun leavingOut(ReviewableRun originalRun, Set<FullPath> paths)
       throws IOException, InterruptedException {
-    return new NarrowedRun(original.leavingOut(PathsLeftOut.excluding(paths)), paths);
+    return new NarrowedRun(originalRun.replanWithout(PathsLeftOut.excluding(paths)), paths);
   }
 
   /**
@@ -31,17 +31,17 @@ record NarrowedRun(ReviewableRun run, Set<FullPath> leftOut) {
    * nothing, it warns and returns nothing.
    */
   static Optional<NarrowedRun> excluding(
-      CommandContext context, ReviewableRun original, List<FullPath> typed)
+      CommandContext context, ReviewableRun originalRun, List<FullPath> typedInput)
       throws IOException, InterruptedException {
-    Plan plan = original.plan();
-    List<FullPath> paths = typed.stream().map(path -> withMissingSlash(path, plan)).toList();
+    Plan plan = originalRun.plan();
+    List<FullPath> paths = typedInput.stream().map(path -> withMissingSlash(path, plan)).toList();
 
-    ReviewableRun narrowed = original;
+    ReviewableRun narrowedRun = originalRun;
     for (FullPath path : paths) {
-      Optional<ReviewableRun> next = tryToExclude(narrowed, path);
-      if (next.isPresent()) {
-        narrowed = next.get();
-      } else if (plan.paths().noneMatch(path::contains)) {
+      Optional<ReviewableRun> runWithoutPath = tryToExclude(narrowedRun, path);
+      if (runWithoutPath.isPresent()) {
+        narrowedRun = runWithoutPath.get();
+      } else if (plan.changedAndFailedPaths().noneMatch(path::contains)) {
         String subject = paths.size() == 1 ? "That path" : "Path " + (paths.indexOf(path) + 1);
         context.warn(noMatchMessage(subject, plan, context.namespace()));
         return Optional.empty();
@@ -50,16 +50,16 @@ record NarrowedRun(ReviewableRun run, Set<FullPath> leftOut) {
 
     // --exclude can't match every path in a plan, such as the items of a mount that has moved since
     // the snapshot. So drop what remains under the typed paths directly.
-    Set<FullPath> remaining =
-        narrowed
+    Set<FullPath> remainingPaths =
+        narrowedRun
             .plan()
-            .paths()
+            .changedAndFailedPaths()
             .filter(path -> !Collections.disjoint(paths, path.selfAndParents()))
             .collect(Collectors.toSet());
     return Optional.of(
-        remaining.isEmpty()
-            ? new NarrowedRun(narrowed, remaining)
-            : leavingOut(narrowed, remaining));
+        remainingPaths.isEmpty()
+            ? new NarrowedRun(narrowedRun, remainingPaths)
+            : leavingOut(narrowedRun, remainingPaths));
   }
 
   /** Returns nothing if {@code --exclude} refuses the path. */
@@ -76,10 +76,11 @@ record NarrowedRun(ReviewableRun run, Set<FullPath> leftOut) {
   }
 
   /** Reads {@code secret/app} as {@code secret/app/} if the plan only has items below it. */
-  private static FullPath withMissingSlash(FullPath typed, Plan plan) {
+  private static FullPath withMissingSlash(FullPath typedInput, Plan plan) {
     boolean meansPrefix =
-        plan.paths().noneMatch(typed::equals) && plan.paths().anyMatch(typed.asPrefix()::contains);
-    return meansPrefix ? typed.asPrefix() : typed;
+        plan.changedAndFailedPaths().noneMatch(typedInput::equals)
+            && plan.changedAndFailedPaths().anyMatch(typedInput.asPrefix()::contains);
+    return meansPrefix ? typedInput.asPrefix() : typedInput;
   }
 
   private static String noMatchMessage(String subject, Plan plan, String namespace) {

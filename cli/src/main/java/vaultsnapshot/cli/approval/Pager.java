@@ -16,29 +16,42 @@ final class Pager {
    * Prints the lines page by page, until the user answers anything but Enter. Returns whether all
    * were printed.
    *
-   * @param choices the text that follows "Enter for more," in the question after each page
-   * @param menu the text that the caller prints after the last page. Each page leaves room for it
+   * @param choicesText the text that follows "Enter for more," in the question after each page
+   * @param menuText the text that the caller prints after the last page. Each page leaves room for
+   *     it
    */
-  static boolean show(
-      CommandContext context, PlanReport report, List<Line> lines, String choices, String menu)
+  static boolean showPages(
+      CommandContext context,
+      PlanReport report,
+      List<Line> lines,
+      String choicesText,
+      String menuText)
       throws IOException, InterruptedException {
     Layout layout = context.layouts().out();
-    String room = menu + "\n" + question(report, lines.size(), lines.size(), choices);
+    String reservedText =
+        menuText + "\n" + question(report, lines.size(), lines.size(), choicesText);
     int start = 0;
     while (start < lines.size()) {
       if (start > 0
-          && !context.ask(question(report, start, lines.size(), choices), "an answer").isEmpty()) {
+          && !context
+              .ask(question(report, start, lines.size(), choicesText), "an answer")
+              .isEmpty()) {
         return false;
       }
-      List<Line> page = Line.page(lines.subList(start, lines.size()), room, layout);
+      List<Line> page = Line.firstPage(lines.subList(start, lines.size()), reservedText, layout);
       Line.print(page, context.out(), layout);
       start += page.size();
     }
     return true;
   }
 
-  private static String question(PlanReport report, int shown, int total, String choices) {
+  private static String question(
+      PlanReport report, int shownLineCount, int totalLineCount, String choicesText) {
     return "Plan for %s, line %d of %d. Enter for more, %s: "
-        .formatted(Printable.escapeLine(report.cluster().address()), shown, total, choices);
+        .formatted(
+            Printable.escapeLine(report.cluster().address()),
+            shownLineCount,
+            totalLineCount,
+            choicesText);
   }
 }

@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.cli.context.SecretPath;
+import vaultsnapshot.cli.context.SecretPathConverter;
 import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.revert.RevertSelection;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -50,12 +50,13 @@ public final class PathList {
   /**
    * What can follow a path without a sign. After a single space, a word may be part of the path.
    */
-  private static final Pattern DETAILS = Pattern.compile("(\\h\\h|\\t).*");
+  private static final Pattern TRAILING_DETAILS = Pattern.compile("(\\h\\h|\\t).*");
 
   /** What can also follow an unquoted path with a sign. */
-  private static final Pattern LABEL = Pattern.compile("\\h(#.*|(\\[pause]|\\.\\.\\.)(\\h.*)?)");
+  private static final Pattern TRAILING_LABEL =
+      Pattern.compile("\\h(#.*|(\\[pause]|\\.\\.\\.)(\\h.*)?)");
 
-  private static final String ABOUT_PLUS =
+  private static final String PLUS_SIGN_ADVICE =
       "In the output of 'diff', + means added. If the lines came from a plan, change + to -";
 
   private PathList() {}
@@ -66,22 +67,22 @@ public final class PathList {
    * @param revertPaths the paths that an earlier {@code recover} or {@code undo} wrote into the
    *     file, so that it can be reverted. They aren't typos if they match no change
    * @param hasOnlyRevertPaths whether the file has no other paths
-   * @param addedLines the number of lines that were skipped because they start with +
+   * @param addedLineCount the number of lines that were skipped because they start with +
    */
   public record PathFileContent(
       List<WantedPath> paths,
       Set<String> revertPaths,
       boolean hasOnlyRevertPaths,
-      long addedLines) {
+      long addedLineCount) {
     public static final PathFileContent NONE = new PathFileContent(List.of(), Set.of(), false, 0);
 
     public List<Hint> hints() {
-      return addedLines == 0
+      return addedLineCount == 0
           ? List.of()
           : List.of(
-              Hint.ofPlan(
+              Hint.forWholePlan(
                   "Ignored %s with + in the --paths file. %s."
-                      .formatted(Amounts.count(addedLines, "line"), ABOUT_PLUS)));
+                      .formatted(Amounts.count(addedLineCount, "line"), PLUS_SIGN_ADVICE)));
     }
   }
 
@@ -95,22 +96,22 @@ public final class PathList {
                 .formatted(file, MAX_BYTES >> 20));
       }
       String text = TextDecoder.decode(bytes);
-      List<WantedPath> all = parse(text);
-      String marked =
+      List<WantedPath> listedPaths = parse(text);
+      String revertLines =
           text.lines()
               .filter(line ->
                   line.stripLeading().startsWith("~")
                       && line.contains(RevertSelection.REVERT_LINE_SUFFIX.strip()))
               .collect(Collectors.joining("\n"));
-      Set<String> ofRun =
-          marked.isEmpty()
+      Set<String> revertPaths =
+          revertLines.isEmpty()
               ? Set.of()
-              : parse(marked).stream().map(WantedPath::path).collect(Collectors.toSet());
+              : parse(revertLines).stream().map(WantedPath::path).collect(Collectors.toSet());
       return new PathFileContent(
-          normalize(all),
-          ofRun,
-          all.stream().map(WantedPath::path).allMatch(ofRun::contains),
-          linesOf(text).stream().filter(PathList::isAdded).count());
+          normalize(listedPaths),
+          revertPaths,
+          listedPaths.stream().map(WantedPath::path).allMatch(revertPaths::contains),
+          linesOf(text).stream().filter(PathList::isAddedItemLine).count());
     } catch (InvalidInputException invalid) {
       throw invalid;
     } catch (IOException unreadable) {
@@ -123,8 +124,8 @@ public final class PathList {
   private static List<WantedPath> normalize(List<WantedPath> lines) {
     List<WantedPath> paths = new ArrayList<>();
     for (WantedPath line : lines) {
-      if (!SecretPath.strip(line.path()).isEmpty()) {
-        String path = new SecretPath().convert(line.path());
+      if (!SecretPathConverter.strip(line.path()).isEmpty()) {
+        String path = new SecretPathConverter().convert(line.path());
         paths.add(new WantedPath(path, path, line.onlyPlace()));
       }
     }
@@ -142,15 +143,15 @@ public final class PathList {
       String line = lines.get(i);
       Matcher sign = SIGN.matcher(line);
       boolean hasSign = sign.lookingAt();
-      if (line.isEmpty() || line.startsWith("#") || isAdded(line)) {
+      if (line.isEmpty() || line.startsWith("#") || isAddedItemLine(line)) {
         continue;
       }
       if (line.contains("\uFFFD") || line.contains("\0")) {
-        throw invalid(i, "isn't UTF-8. Save the file as UTF-8");
+        throw invalidLineError(i, "isn't UTF-8. Save the file as UTF-8");
       }
       Matcher path = PATH.matcher(line.substring(hasSign ? sign.end() : 0));
       if (!path.matches() || isAmbiguous(path, hasSign)) {
-        throw invalid(
+        throw invalidLineError(
             i,
             "is neither a single path nor a line copied from the output of 'vault-snapshot diff'. Correct or remove the line. If a path contains spaces, put it in straight quotes, as in 'secret/my app'");
       }
@@ -161,14 +162,14 @@ public final class PathList {
           hasSign
               && sign.group(1).equals("~")
               && name.endsWith("/")
-              && IdentityPath.byName(name).isEmpty();
+              && IdentityPath.parseIfByName(name).isEmpty();
       paths.add(new WantedPath(name, name, isMove));
     }
     if (paths.isEmpty()) {
       throw new InvalidInputException(
           "--paths",
           "the file lists no paths to recover. List one path per line. Lines with + are ignored. "
-              + ABOUT_PLUS);
+              + PLUS_SIGN_ADVICE);
     }
     return List.copyOf(paths);
   }
@@ -181,29 +182,29 @@ public final class PathList {
         .toList();
   }
 
-  private static boolean isAdded(String line) {
+  private static boolean isAddedItemLine(String line) {
     return line.startsWith("+") && SIGN.matcher(line).lookingAt();
   }
 
   /** Returns whether the text after a path may be the rest of a name with spaces. */
   private static boolean isAmbiguous(Matcher path, boolean hasSign) {
     String rest = path.group("rest");
-    if (rest == null || DETAILS.matcher(rest).matches()) {
+    if (rest == null || TRAILING_DETAILS.matcher(rest).matches()) {
       return false;
     }
-    return !hasSign || (path.group("plain") != null && !LABEL.matcher(rest).matches());
+    return !hasSign || (path.group("plain") != null && !TRAILING_LABEL.matcher(rest).matches());
   }
 
   /** Splits an answer at the prompt into paths, which may be quoted as a plan prints them. */
-  public static List<String> words(String answer) {
+  public static List<String> splitPaths(String answer) {
     List<String> words = new ArrayList<>();
     String rest = answer.strip();
     while (!rest.isEmpty()) {
       Matcher path = PATH.matcher(rest);
-      boolean matches = path.matches();
-      words.add(matches ? nameIn(path) : rest);
+      boolean isMatch = path.matches();
+      words.add(isMatch ? nameIn(path) : rest);
       rest =
-          matches
+          isMatch
               ? Objects.requireNonNullElse(path.group("rest"), "").replaceFirst("^\\h+", "")
               : "";
     }
@@ -224,7 +225,7 @@ public final class PathList {
    * Returns the error for an invalid line. The message gives only the line number, because the line
    * could contain a secret.
    */
-  private static InvalidInputException invalid(int index, String problem) {
+  private static InvalidInputException invalidLineError(int index, String problem) {
     return new InvalidInputException("--paths", "line %d %s".formatted(index + 1, problem));
   }
 

@@ -33,12 +33,12 @@ public final class PauseOptions {
   }
 
   PausePlan applyTo(PausePlan plan) {
-    return mayLoseWrites ? plan.allowingLostWrites() : plan;
+    return mayLoseWrites ? plan.withLostWritesAllowed() : plan;
   }
 
-  void requireFeasible(PausePlan plan) throws ExplainedException {
+  void requireFeasiblePause(PausePlan plan) throws ExplainedException {
     if (!mayLoseWrites && plan.schedule().wouldAbortEveryAttempt()) {
-      throw new ExplainedException(ScheduleTexts.refusal(plan.schedule()));
+      throw new ExplainedException(ScheduleTexts.refusalMessage(plan.schedule()));
     }
   }
 
@@ -46,19 +46,20 @@ public final class PauseOptions {
    * Fails if {@code --confirm} was given and doesn't match the cluster's host name. This is checked
    * before any unseal key is entered, even if the run turns out not to need the confirmation.
    */
-  void checkConfirmation(ClusterAccess access) throws IOException, InterruptedException {
+  void requireMatchingHost(ClusterAccess clusterAccess) throws IOException, InterruptedException {
     if (confirmed.isEmpty()) {
       return;
     }
     // Compare with VAULT_ADDR first, which needs no request. A run without a pause must work even
     // if the active node can't be reached directly.
     boolean matchesAddress =
-        access.vault().addresses().stream()
+        clusterAccess.vault().addresses().stream()
             .filter(address -> !VaultAddressParser.isLoopback(address))
             .map(VaultAddressParser::host)
             .anyMatch(confirmed.get()::equalsIgnoreCase);
     if (!matchesAddress) {
-      HostConfirmation.requireOneOf(TargetCluster.readHostNames(access.logIn()), confirmed.get());
+      HostConfirmation.requireOneOf(
+          TargetCluster.readHostNames(clusterAccess.logIn()), confirmed.get());
     }
   }
 }

@@ -57,53 +57,54 @@ import vaultsnapshot.vault.VaultVariables;
  * @param hints remarks about the command's arguments, which are printed with each plan and result
  */
 public record PlanExecution(
-    ClusterAccess access,
+    ClusterAccess clusterAccess,
     PlanOptions options,
     PauseOptions pauseOptions,
     Interaction interaction,
-    Optional<SavedPlan> saved,
+    Optional<SavedPlan> savedPlan,
     RunRecord runRecord,
     List<Hint> hints,
     BackupDecider backupDecider) {
 
   public PlanExecution(
-      ClusterAccess access,
+      ClusterAccess clusterAccess,
       PlanOptions options,
       PauseOptions pauseOptions,
       Interaction interaction,
-      Optional<SavedPlan> saved,
+      Optional<SavedPlan> savedPlan,
       RunRecord runRecord,
       List<Hint> hints) {
     this(
-        access,
+        clusterAccess,
         options,
         pauseOptions,
         interaction,
-        saved,
+        savedPlan,
         runRecord,
         hints,
-        new BackupDecider(access, options.noBackup()));
+        new BackupDecider(clusterAccess, options.skipsBackup()));
   }
 
   public CommandContext context() {
-    return access.context();
+    return clusterAccess.context();
   }
 
   public boolean allows(Question question) {
     return interaction.allows(question);
   }
 
-  public ApprovalPrompt promptFor(ReviewableRun planned) throws IOException, InterruptedException {
-    return promptFor(planned, List.of());
+  public ApprovalPrompt promptFor(ReviewableRun reviewableRun)
+      throws IOException, InterruptedException {
+    return promptFor(reviewableRun, List.of());
   }
 
-  private ApprovalPrompt promptFor(ReviewableRun planned, Collection<FullPath> excluded)
+  private ApprovalPrompt promptFor(ReviewableRun reviewableRun, Collection<FullPath> excludedPaths)
       throws IOException, InterruptedException {
     return new ApprovalPrompt(
         new ApprovalPrompt.Inputs(
             context(), options, pauseOptions, interaction, runRecord, backupDecider, hints),
-        planned,
-        excluded);
+        reviewableRun,
+        excludedPaths);
   }
 
   /**
@@ -115,23 +116,24 @@ public record PlanExecution(
    */
   public PlanReport.Cluster checkCluster(boolean revertsRun)
       throws IOException, InterruptedException {
-    PlanReport.Cluster cluster = access.describe();
+    PlanReport.Cluster cluster = clusterAccess.describeCluster();
     // A revert.txt up to version 0.11 overrides only VAULT_NAMESPACE, and must keep working.
     if (!revertsRun) {
       requireOneNamespace();
     }
-    if (saved.isPresent()) {
-      saved.get().requireCluster(cluster);
+    if (savedPlan.isPresent()) {
+      savedPlan.get().requireCluster(cluster);
     }
-    if (checksForPause()) {
-      ClientPause.requireNone(access.api().inNamespace(""));
+    if (shouldCheckForPause()) {
+      ClientPause.requireNotPaused(clusterAccess.api().inNamespace(""));
     }
-    pauseOptions.checkConfirmation(access);
+    pauseOptions.requireMatchingHost(clusterAccess);
     return cluster;
   }
 
   private void requireOneNamespace() throws IOException, InterruptedException {
-    if (VaultVariables.hasTwoNamespaces(context().environment()) && access.api().isOpenBao()) {
+    if (VaultVariables.hasNamespaceConflict(context().environment())
+        && clusterAccess.api().isOpenBao()) {
       throw new InvalidInputException(
           "VAULT_NAMESPACE and BAO_NAMESPACE are different, so this command would write to another namespace than bao shows. Unset the wrong variable. Nothing was changed.");
     }
@@ -141,7 +143,7 @@ public record PlanExecution(
    * Returns whether to spend a request on looking for another run's pause. {@code recover} can save
    * a token's limited uses: a paused cluster rejects its next request anyway, only less clearly.
    */
-  private boolean checksForPause() throws IOException, InterruptedException {
+  private boolean shouldCheckForPause() throws IOException, InterruptedException {
     return runRecord.operation() == PlanReport.Operation.UNDO
         || !backupDecider.tokenMayRunOutOfUses();
   }
@@ -151,36 +153,40 @@ public record PlanExecution(
    * saved plan lists are applied. For a dry run, the result says whether the real run would be
    * complete.
    */
-  public RunResult run(ReviewableRun planned) throws IOException, InterruptedException {
-    if (saved.isPresent()) {
-      return runSavedPlan(saved.get(), planned);
+  public RunResult run(ReviewableRun reviewableRun) throws IOException, InterruptedException {
+    if (savedPlan.isPresent()) {
+      return runSavedPlan(savedPlan.get(), reviewableRun);
     }
-    return resultOf(reviewAndApply(promptFor(planned)));
+    return resultOf(reviewAndApply(promptFor(reviewableRun)));
   }
 
-  private RunResult runSavedPlan(SavedPlan savedPlan, ReviewableRun planned)
+  private RunResult runSavedPlan(SavedPlan savedPlan, ReviewableRun reviewableRun)
       throws IOException, InterruptedException {
-    PlanReport fresh = planned.report(Optional.empty());
-    savedPlan.requireSnapshots(fresh.snapshots());
-    ApprovedPlan approved = savedPlan.approved();
-    boolean isUndo = fresh.operation() == PlanReport.Operation.UNDO;
-    SavedPlanCheck check = new SavedPlanCheck(approved, planned.macs(fresh), isUndo);
-    RunLimitedToSavedPlan<ReviewableRun> limited = RunLimitedToSavedPlan.of(planned, check);
+    PlanReport freshReport = reviewableRun.report(Optional.empty());
+    savedPlan.requireSnapshots(freshReport.snapshots());
+    ApprovedPlan approved = savedPlan.approvedPlan();
+    boolean isUndo = freshReport.operation() == PlanReport.Operation.UNDO;
+    SavedPlanCheck check = new SavedPlanCheck(approved, reviewableRun.macs(freshReport), isUndo);
+    RunLimitedToSavedPlan<ReviewableRun> limitedRun =
+        RunLimitedToSavedPlan.of(reviewableRun, check);
 
-    if (!limited.outdated().isEmpty()) {
-      PlanReport report = limited.run().report(Optional.empty());
+    if (!limitedRun.outdatedReasons().isEmpty()) {
+      PlanReport report = limitedRun.run().report(Optional.empty());
       runRecord.recordPlan(report);
       return finish(
-          report, new RunResult(Status.OUT_OF_DATE, List.of(), limited.outdated(), List.of()));
+          report,
+          new RunResult(Status.OUT_OF_DATE, List.of(), limitedRun.outdatedReasons(), List.of()));
     }
-    if (!limited.unlisted().isEmpty()) {
+    if (!limitedRun.unlistedPaths().isEmpty()) {
       context()
           .inform(
               "Some items differ from the snapshot but aren't in the saved plan. They won't be changed, and are listed as excluded.");
     }
-    Set<FullPath> excluded = new HashSet<>(limited.unlisted());
-    excluded.addAll(approved.excluded());
-    return resultOf(reviewAndApply(promptFor(limited.run(), excluded), limited.unresolved()));
+    Set<FullPath> excludedPaths = new HashSet<>(limitedRun.unlistedPaths());
+    excludedPaths.addAll(approved.excludedPaths());
+    return resultOf(
+        reviewAndApply(
+            promptFor(limitedRun.run(), excludedPaths), limitedRun.unresolvedFailures()));
   }
 
   /** Returns the result of a review whose prompt had no choice that asks for another plan. */
@@ -202,20 +208,22 @@ public record PlanExecution(
   /**
    * Shows the plan, gets it approved, applies it, and prints the result.
    *
-   * @param unresolved the failures listed in the saved plan that could be repaired now, but stay
-   *     unrepaired because the saved plan doesn't approve the change. They are added to the result
+   * @param unresolvedFailures the failures listed in the saved plan that could be repaired now, but
+   *     stay unrepaired because the saved plan doesn't approve the change. They are added to the
+   *     result
    */
-  private Review reviewAndApply(ApprovalPrompt prompt, List<Skip> unresolved)
+  private Review reviewAndApply(ApprovalPrompt prompt, List<Skip> unresolvedFailures)
       throws IOException, InterruptedException {
     prompt.show();
     if (interaction.isDryRun()) {
-      return new Review.Ended(endDryRun(prompt, unresolved));
+      return new Review.Ended(endDryRun(prompt, unresolvedFailures));
     }
     // Decide this first, because the user can narrow the plan to one that needs no answer.
     boolean isOnTerminal = prompt.asksOnTerminal();
-    return switch (prompt.approve()) {
-      case Answer.OtherPlan other -> other;
-      case Answer.Plain.YES -> new Review.Ended(applyApproved(prompt, unresolved, isOnTerminal));
+    return switch (prompt.askForApproval()) {
+      case Answer.OtherPlan otherPlan -> otherPlan;
+      case Answer.Plain.YES ->
+          new Review.Ended(applyApproved(prompt, unresolvedFailures, isOnTerminal));
       case Answer.Plain _ ->
           new Review.Ended(finish(prompt.report(), RunResult.of(Status.CANCELLED)));
     };
@@ -225,34 +233,35 @@ public record PlanExecution(
    * Shows a plan without asking for approval or applying it. The status in the run's JSON record
    * remains "not started".
    */
-  public void showOnly(ReviewableRun planned) throws IOException, InterruptedException {
-    promptFor(planned).show();
+  public void showOnly(ReviewableRun reviewableRun) throws IOException, InterruptedException {
+    promptFor(reviewableRun).show();
   }
 
   /** Takes the backup, writes the plan, and prints the result. */
   private RunResult applyApproved(
-      ApprovalPrompt prompt, List<Skip> unresolved, boolean isOnTerminal)
+      ApprovalPrompt prompt, List<Skip> unresolvedFailures, boolean isOnTerminal)
       throws IOException, InterruptedException {
-    ReviewableRun run = prompt.preparedRun();
+    ReviewableRun run = prompt.reviewableRun();
     PlanReport approved = prompt.report();
     if (!run.plan().canApply()) {
-      return finish(approved, resultWithoutWrites(run, unresolved));
+      return finish(approved, resultWithoutWrites(run, unresolvedFailures));
     }
 
     RevertRecorder recorder = recorderFor(approved, mountsOfSource(run));
-    boolean proceeds = recorder.begin(/* mayAsk= */ isOnTerminal);
-    if (!proceeds) {
+    boolean shouldProceed = recorder.begin(/* mayAsk= */ isOnTerminal);
+    if (!shouldProceed) {
       return finish(approved, RunResult.of(Status.CANCELLED));
     }
 
-    runRecord.start(backupDecider.tokenStatus());
-    RunResult result = write(run, approved, recorder).withRemaining(unresolved);
+    runRecord.recordStart(backupDecider.readTokenStatus());
+    RunResult result = write(run, approved, recorder).withRemaining(unresolvedFailures);
 
     // Rebuild the report after the writes, because the commands that the result suggests depend on
     // which paths still differ.
-    PlanReport afterWrites = run.report(approved.downtime()).excluding(approved.excluded());
-    runRecord.recordPlan(afterWrites);
-    return finish(afterWrites, result);
+    PlanReport reportAfterWrites =
+        run.report(approved.downtime()).excluding(approved.excludedPaths());
+    runRecord.recordPlan(reportAfterWrites);
+    return finish(reportAfterWrites, result);
   }
 
   private static Optional<SnapshotMounts> mountsOfSource(ReviewableRun run) throws IOException {
@@ -262,7 +271,7 @@ public record PlanExecution(
 
   /** Returns the report with the backup that its plan will get, and with the command's hints. */
   public PlanReport withBackupAndHints(PlanReport report) throws IOException, InterruptedException {
-    return report.withBackup(backupDecider.forPlan(report.plan())).withHints(hints);
+    return report.withBackupDecision(backupDecider.decideFor(report.plan())).withAddedHints(hints);
   }
 
   /**
@@ -274,8 +283,8 @@ public record PlanExecution(
       throws IOException, InterruptedException {
     RevertRecorder recorder = recorderFor(report, Optional.empty());
     PlanRunner runner = new PlanRunner(writes, PollingClock.REAL_TIME, _ -> {});
-    boolean proceeds = recorder.begin(/* mayAsk= */ true);
-    if (!proceeds) {
+    boolean shouldProceed = recorder.begin(/* mayAsk= */ true);
+    if (!shouldProceed) {
       return finish(report, RunResult.of(Status.CANCELLED));
     }
     return finish(report, recorder.apply(runner, () -> runner.run(PauseWriter.NONE)));
@@ -283,7 +292,12 @@ public record PlanExecution(
 
   private RevertRecorder recorderFor(PlanReport report, Optional<SnapshotMounts> source) {
     return new RevertRecorder(
-        context(), access, report, source, runRecord, /* mayWriteFiles= */ !options.noBackup());
+        context(),
+        clusterAccess,
+        report,
+        source,
+        runRecord,
+        /* mayWriteFiles= */ !options.skipsBackup());
   }
 
   /**
@@ -292,7 +306,7 @@ public record PlanExecution(
    */
   private RunResult write(ReviewableRun run, PlanReport report, RevertRecorder recorder)
       throws IOException, InterruptedException {
-    Optional<PausePlan> pausePlan = run.plannedRun().pause();
+    Optional<PausePlan> pausePlan = run.plannedRun().planPauseOnce();
     Optional<PauseReport> pauseReport =
         pausePlan.map(plan -> new PauseReport(context(), plan, runRecord));
     PauseWriter pause =
@@ -301,22 +315,22 @@ public record PlanExecution(
             : PauseWriter.NONE;
     run.plannedRun().deleteClusterSnapshot();
     PlanRunner runner = runnerWithProgress(run);
-    runRecord.watch(runner);
+    runRecord.trackWritesOf(runner);
 
     try {
-      RunResult ofWrites = recorder.apply(runner, () -> runAndEndProgress(runner, pause, run));
-      RunResult result = run.conclude(ofWrites);
+      RunResult writeResult = recorder.apply(runner, () -> runAndEndProgress(runner, pause, run));
+      RunResult result = run.conclude(writeResult);
       if (runner.result().status() != Status.COMPLETE) {
-        pauseReport.ifPresent(PauseReport::suggestRestoringBackup);
+        pauseReport.ifPresent(PauseReport::printPendingRestoreAdvice);
       }
       return result;
-    } catch (IOException | InterruptedException | RuntimeException stopped) {
-      pauseReport.ifPresent(PauseReport::suggestRestoringBackup);
-      finish(report, runner.result().unfinished());
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      pauseReport.ifPresent(PauseReport::printPendingRestoreAdvice);
+      finish(report, runner.result().asUnfinished());
       if (!runRecord.hasSentWrites()) {
         context().inform(StageTexts.describeEffect(RestoreEffect.UNCHANGED));
       }
-      throw stopped;
+      throw failure;
     }
   }
 
@@ -344,29 +358,34 @@ public record PlanExecution(
 
   private PauseWriter pauseRunner(PausePlan plan, PauseReport report, RevertRecorder recorder) {
     return new PauseRunner(
-        access,
+        clusterAccess,
         pauseOptions.applyTo(plan),
         () -> report.createBackupFile(recorder::beginPause),
         report);
   }
 
-  private static RunResult resultWithoutWrites(ReviewableRun run, List<Skip> unresolved) {
-    return RunResult.of(List.of(), run.plan().skipped(), List.of()).withRemaining(unresolved);
+  private static RunResult resultWithoutWrites(ReviewableRun run, List<Skip> unresolvedFailures) {
+    return RunResult.of(List.of(), run.plan().skipped(), List.of())
+        .withRemaining(unresolvedFailures);
   }
 
-  private RunResult endDryRun(ApprovalPrompt prompt, List<Skip> unresolved)
+  private RunResult endDryRun(ApprovalPrompt prompt, List<Skip> unresolvedFailures)
       throws IOException, InterruptedException {
     prompt.requireFeasiblePause();
-    if (options.out().isPresent()) {
-      prompt.save(options.out().get());
+    if (options.outFile().isPresent()) {
+      prompt.save(options.outFile().get());
     }
     runRecord.endDryRun();
-    context().print(options.out().isPresent() ? "Nothing was changed." : CommandContext.DRY_RUN);
+    context()
+        .print(
+            options.outFile().isPresent()
+                ? "Nothing was changed."
+                : CommandContext.DRY_RUN_MESSAGE);
 
-    RunResult result = resultWithoutWrites(prompt.preparedRun(), unresolved);
+    RunResult result = resultWithoutWrites(prompt.reviewableRun(), unresolvedFailures);
     if (result.status() != Status.COMPLETE) {
       List<Skip> failures = result.remaining().stream().filter(Skip::isFailure).toList();
-      String counts = String.join(", ", ResultRenderer.countFailures(failures));
+      String counts = String.join(", ", ResultRenderer.describeFailureCounts(failures));
       context()
           .printError("Applying this plan would leave problems unresolved: %s.".formatted(counts));
     }
@@ -377,9 +396,9 @@ public record PlanExecution(
    * Returns whether standard error should repeat the failures that the plan already lists. A script
    * may log only one of the two output streams, and {@code --json} prints no text plan.
    */
-  private boolean repeatsFailures() {
+  private boolean shouldRepeatFailures() {
     return options.listsAll(context())
-        && (options.json() || !context().layouts().shareDestination());
+        && (options.hasJsonOption() || !context().layouts().shareDestination());
   }
 
   /** Records and prints how a plan ended, and returns that result. */
@@ -393,14 +412,14 @@ public record PlanExecution(
             layouts.out(),
             options.listsAll(context()),
             runRecord.hasSentWrites(),
-            repeatsFailures(),
+            shouldRepeatFailures(),
             context().outputMode());
     // The text plan has the hints too. Repeat them after writes, or if JSON has replaced that plan.
-    if (runRecord.hasSentWrites() || options.json()) {
+    if (runRecord.hasSentWrites() || options.hasJsonOption()) {
       hints.forEach(hint -> context().print(hint.text()));
     }
-    context().printLines(renderer.summary());
-    Line.print(renderer.failures(), context().err(), layouts.err());
+    context().printLines(renderer.summaryLines());
+    Line.print(renderer.failureLines(), context().err(), layouts.err());
     return result;
   }
 }

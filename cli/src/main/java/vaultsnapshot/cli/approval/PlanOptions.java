@@ -26,7 +26,7 @@ public final class PlanOptions {
    * The options that can accompany {@code --plan}, because they don't select what to write. A saved
    * plan would silently ignore any other.
    */
-  private static final Set<String> HARMLESS_WITH_PLAN =
+  private static final Set<String> OPTIONS_ALLOWED_WITH_PLAN =
       Set.of(
           "--plan",
           "--dry-run",
@@ -86,19 +86,19 @@ public final class PlanOptions {
     return ClusterLogin.connectWithRetries(context, parallelism);
   }
 
-  boolean noBackup() {
+  boolean skipsBackup() {
     return noBackup;
   }
 
-  boolean all() {
+  boolean hasAllOption() {
     return all;
   }
 
-  public boolean json() {
+  public boolean hasJsonOption() {
     return json;
   }
 
-  public Optional<Path> out() {
+  public Optional<Path> outFile() {
     return out;
   }
 
@@ -112,12 +112,13 @@ public final class PlanOptions {
     }
   }
 
-  public Interaction interaction(CommandContext context, boolean yes, PauseOptions pause) {
+  public Interaction interaction(
+      CommandContext context, boolean hasYesOption, PauseOptions pauseOptions) {
     return new Interaction(
         context.isInteractive(),
         dryRun || out.isPresent(),
-        yes,
-        pause.confirmedHost().isPresent(),
+        hasYesOption,
+        pauseOptions.confirmedHost().isPresent(),
         json,
         out.isPresent(),
         plan.isPresent());
@@ -143,16 +144,16 @@ public final class PlanOptions {
     if (plan.isEmpty()) {
       return Optional.empty();
     }
-    Optional<String> extra =
+    Optional<String> conflictingArgument =
         arguments.matchedOptions().stream()
             .map(OptionSpec::longestName)
-            .filter(name -> !HARMLESS_WITH_PLAN.contains(name))
+            .filter(name -> !OPTIONS_ALLOWED_WITH_PLAN.contains(name))
             .findFirst()
             .or(() -> arguments.matchedPositionals().stream().map(ArgSpec::paramLabel).findFirst());
-    if (extra.isPresent()) {
+    if (conflictingArgument.isPresent()) {
       throw new InvalidInputException(
           "--plan can't be combined with %s, because the saved plan already defines what to write"
-              .formatted(extra.get()));
+              .formatted(conflictingArgument.get()));
     }
     return Optional.of(SavedPlan.read(plan.get(), operation));
   }

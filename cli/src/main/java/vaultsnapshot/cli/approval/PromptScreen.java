@@ -52,10 +52,10 @@ final class PromptScreen {
   void pageWholePlan(PlanReport report, List<Line> details, String choicesLine)
       throws IOException, InterruptedException {
     rowsShown = 0;
-    page(report, details, choicesLine);
+    pageDetails(report, details, choicesLine);
   }
 
-  void page(PlanReport report, List<Line> details, String choicesLine)
+  void pageDetails(PlanReport report, List<Line> details, String choicesLine)
       throws IOException, InterruptedException {
     rowsShown += heightOf(details);
 
@@ -67,7 +67,7 @@ final class PromptScreen {
       lines.addAll(recap.lines());
     }
 
-    boolean hasReachedEnd = Pager.show(context, report, lines, PAGER_CHOICES, choicesLine);
+    boolean hasReachedEnd = Pager.showPages(context, report, lines, PAGER_CHOICES, choicesLine);
     if (hasRecap && hasReachedEnd) {
       rowsShown = heightOf(recap.lines());
     }

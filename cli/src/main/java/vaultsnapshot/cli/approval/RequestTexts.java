@@ -34,11 +34,12 @@ final class RequestTexts {
    * Returns the lines that describe a saved plan's command and paths. Returns no lines if the file
    * is the JSON record of a run, which doesn't store them.
    */
-  static List<Line> of(PlanFile file, ListLimit listLimit) throws InvalidInputException {
+  static List<Line> render(PlanFile file, ListLimit listLimit) throws InvalidInputException {
     RequestTexts texts = new RequestTexts(file.report().cluster().namespace(), listLimit);
     switch (file.report().operation()) {
-      case RECOVER -> file.request(RecoverArguments.class, "show").ifPresent(texts::addRecover);
-      case UNDO -> file.request(UndoArguments.class, "show").ifPresent(texts::addUndo);
+      case RECOVER ->
+          file.parseRequest(RecoverArguments.class, "show").ifPresent(texts::addRecover);
+      case UNDO -> file.parseRequest(UndoArguments.class, "show").ifPresent(texts::addUndo);
     }
     return texts.lines;
   }
@@ -47,35 +48,36 @@ final class RequestTexts {
     List<String> words = new ArrayList<>(List.of("recover"));
     request.secretVersion().ifPresent(version -> words.add("--secret-version " + version));
     request
-        .choice()
+        .secretChoice()
         .liveVersion()
         .ifPresent(version -> words.add("--live-version " + version.number()));
-    request.permissions().forEach(option -> words.add(option(option)));
-    add("Command:", Stream.of(String.join(" ", words)));
-    Set<WantedPath> typed = Set.copyOf(request.typed());
-    add("Copies:", request.paths().stream().filter(WantedPath::hasOtherTarget).map(this::describe));
-    add(
+    request.permissions().forEach(option -> words.add(optionText(option)));
+    addLabeledLines("Command:", Stream.of(String.join(" ", words)));
+    Set<WantedPath> typedPaths = Set.copyOf(request.typed());
+    addLabeledLines(
+        "Copies:", request.paths().stream().filter(WantedPath::hasOtherTarget).map(this::describe));
+    addLabeledLines(
         "Path:",
         request.typed().stream().filter(path -> !path.hasOtherTarget()).map(this::describe));
-    add(
+    addLabeledLines(
         "Listed:",
         request.paths().stream()
-            .filter(path -> !path.hasOtherTarget() && !typed.contains(path))
+            .filter(path -> !path.hasOtherTarget() && !typedPaths.contains(path))
             .map(this::describe));
-    add("Excludes:", request.exclude().stream().map(this::word));
-    add("Field:", request.choice().fields().stream().map(SafeText::word));
-    add("Old credentials:", request.oldCredentials().stream().map(this::describe));
+    addLabeledLines("Excludes:", request.exclude().stream().map(this::formatPath));
+    addLabeledLines("Field:", request.secretChoice().fields().stream().map(SafeText::quote));
+    addLabeledLines("Old credentials:", request.oldCredentials().stream().map(this::describe));
   }
 
   private void addUndo(UndoArguments request) {
-    add("Command:", Stream.of(request.exact() ? "undo --exact" : "undo"));
-    add("Path:", request.paths().stream().map(this::word));
-    add("Listed:", request.lines().stream().map(this::word));
-    add("Excludes:", request.exclude().stream().map(this::word));
-    add("Old credentials:", request.oldCredentials().stream().map(this::word));
+    addLabeledLines("Command:", Stream.of(request.exact() ? "undo --exact" : "undo"));
+    addLabeledLines("Path:", request.paths().stream().map(this::formatPath));
+    addLabeledLines("Listed:", request.lines().stream().map(this::formatPath));
+    addLabeledLines("Excludes:", request.exclude().stream().map(this::formatPath));
+    addLabeledLines("Old credentials:", request.oldCredentials().stream().map(this::formatPath));
   }
 
-  private static String option(RecoveryRequest.RecoverOption option) {
+  private static String optionText(RecoveryRequest.RecoverOption option) {
     return switch (option) {
       case OVERWRITE -> "--overwrite";
       case WHOLE -> "--whole";
@@ -85,20 +87,20 @@ final class RequestTexts {
   }
 
   private String describe(WantedPath path) {
-    return word(path.path())
-        + (path.hasOtherTarget() ? " to " + word(path.target()) : "")
+    return formatPath(path.path())
+        + (path.hasOtherTarget() ? " to " + formatPath(path.target()) : "")
         + (path.onlyPlace() ? " (only the mount's location)" : "");
   }
 
-  private String word(String path) {
-    return SafeText.word(new FullPath(path).relativeTo(namespace));
+  private String formatPath(String path) {
+    return SafeText.quote(new FullPath(path).relativeTo(namespace));
   }
 
   /**
    * Adds one line for each value. Every line repeats the label, so that a crafted path can't be
    * mistaken for a line of the plan.
    */
-  private void add(String label, Stream<String> values) {
+  private void addLabeledLines(String label, Stream<String> values) {
     for (String value : listLimit.shorten(values.toList())) {
       lines.add(new Line("%-9s %s".formatted(label, value), Layout.Colour.NONE));
     }

@@ -26,10 +26,10 @@ public interface ReviewableRun extends Replannable<ReviewableRun> {
    * The confirmations that the user must give before anything is written.
    *
    * @param needsYes whether the user must answer "Apply?" or pass {@code --yes}
-   * @param host the cluster whose host name the user must type or pass to {@code --confirm}, if
-   *     that is required
+   * @param clusterToConfirm the cluster whose host name the user must type or pass to {@code
+   *     --confirm}, if that is required
    */
-  record Approval(boolean needsYes, Optional<TargetCluster> host) {}
+  record Approval(boolean needsYes, Optional<TargetCluster> clusterToConfirm) {}
 
   PlannedRun<?> plannedRun();
 
@@ -69,8 +69,8 @@ public interface ReviewableRun extends Replannable<ReviewableRun> {
    */
   Optional<TemporarySnapshot> sourceSnapshot();
 
-  default RunResult conclude(RunResult ofWrites) throws IOException, InterruptedException {
-    return plannedRun().conclude(ofWrites);
+  default RunResult conclude(RunResult writeResult) throws IOException, InterruptedException {
+    return plannedRun().conclude(writeResult);
   }
 
   default PlanMacs macs(PlanReport report) {

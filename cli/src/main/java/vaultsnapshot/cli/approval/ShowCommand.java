@@ -35,7 +35,7 @@ import vaultsnapshot.core.text.Printable;
     },
     description = "Needs no keys, token, snapshot or network. See docs/recover/plans.md.")
 public final class ShowCommand implements Callable<Integer> {
-  private static final ListLimit FEW_PATHS = new ListLimit(3);
+  private static final ListLimit OVERVIEW_PATH_LIMIT = new ListLimit(3);
 
   private final CommandContext context;
 
@@ -55,23 +55,26 @@ public final class ShowCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     Layout layout = context.layouts().out();
     Instant now = context.clock().instant();
-    PlanFile plan = PlanFile.read(file, "show");
-    List<Line> details = new ArrayList<>(RequestTexts.of(plan, ListLimit.NONE));
-    details.addAll(plan.render(layout, now));
+    PlanFile planFile = PlanFile.read(file, "show");
+    List<Line> details = new ArrayList<>(RequestTexts.render(planFile, ListLimit.UNLIMITED));
+    details.addAll(planFile.render(layout, now));
     String question =
         "Plan for %s. Enter for all details, q to quit: "
-            .formatted(Printable.escapeLine(plan.report().cluster().address()));
-    boolean fits = Line.page(details, question, layout).size() == details.size();
-    if (all || fits || layout.isPlain()) {
+            .formatted(Printable.escapeLine(planFile.report().cluster().address()));
+    boolean fitsOnScreen = Line.firstPage(details, question, layout).size() == details.size();
+    if (all || fitsOnScreen || layout.isPlain()) {
       Line.print(details, context.out(), layout);
       return ExitCode.SUCCESS;
     }
-    Line.print(plan.overview(RequestTexts.of(plan, FEW_PATHS), layout, now), context.out(), layout);
+    Line.print(
+        planFile.renderOverview(RequestTexts.render(planFile, OVERVIEW_PATH_LIMIT), layout, now),
+        context.out(),
+        layout);
     try {
       if (context.ask(question, "an answer").isEmpty()) {
-        Pager.show(context, plan.report(), details, "q to quit", "");
+        Pager.showPages(context, planFile.report(), details, "q to quit", "");
       }
-    } catch (InputEndedException quit) {
+    } catch (InputEndedException inputEnded) {
       context.print("");
     }
     return ExitCode.SUCCESS;

@@ -14,7 +14,7 @@ public final class BackupOptions {
   @Option(
       names = "--label",
       paramLabel = "NAME",
-      defaultValue = BackupRequest.MANUAL_LABEL,
+      defaultValue = BackupRequest.DEFAULT_MANUAL_LABEL,
       description = "Append this label to the snapshot's name (default: ${DEFAULT-VALUE}).")
   private String label = "";
 
@@ -26,10 +26,12 @@ public final class BackupOptions {
   public String label() throws InvalidInputException {
     // Don't normalize a label that looks like a secret. That could turn a pasted unseal key into a
     // valid label, which would then appear in an S3 key.
-    return Labels.normalise(label)
-        .filter(normal -> normal.equals(label) || !SecretsInArguments.hasSecret(label))
+    return Labels.normalize(label)
+        .filter(normalizedLabel ->
+            normalizedLabel.equals(label) || !SecretsInArguments.hasSecret(label))
         .orElseThrow(() ->
-            new InvalidInputException("--label", "got '%s'. %s".formatted(label, Labels.ADVICE)));
+            new InvalidInputException(
+                "--label", "got '%s'. %s".formatted(label, Labels.FORMAT_ADVICE)));
   }
 
   /**
@@ -50,7 +52,7 @@ public final class BackupOptions {
                     Amounts.size(object.sizeBytes())));
   }
 
-  boolean json() {
+  boolean hasJsonOption() {
     return json;
   }
 }

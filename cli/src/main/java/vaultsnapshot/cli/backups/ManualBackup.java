@@ -29,7 +29,7 @@ import vaultsnapshot.vault.VaultVariables;
 /** Takes a backup from the command line, with the user's own token and AWS credentials. */
 public final class ManualBackup {
   /** How much a backup logs to standard error, and in which format. */
-  public enum Output {
+  public enum LogMode {
     NOTHING,
     WARNINGS,
     JSON_LOG
@@ -38,7 +38,7 @@ public final class ManualBackup {
   private ManualBackup() {}
 
   /** Takes a backup now and stores it with {@code label} in its name. */
-  public static Receipt take(CommandContext context, String label, Output output)
+  public static Receipt take(CommandContext context, String label, LogMode output)
       throws InvalidInputException, BackupException, InterruptedException {
     Environment environment = context.environmentWithToken();
     Settings settings = Settings.readForCli(environment);
@@ -51,22 +51,22 @@ public final class ManualBackup {
               "which stores the snapshot in the bucket of that cluster's CloudFormation stack.");
     }
     environment.problems().throwIfAny("Configuration error");
-    boolean quiet = output == Output.NOTHING;
+    boolean isQuiet = output == LogMode.NOTHING;
     Instant deadline = Deadlines.forTransfer();
-    try (S3Client s3 = CatalogConnection.connect(context, settings.storage());
+    try (S3Client s3 = CatalogConnection.createS3Client(context, settings.storage());
         ProgressLine progress = new ProgressLine(context)) {
-      if (context.isInteractive() && !quiet) {
+      if (context.isInteractive() && !isQuiet) {
         context.inform("Taking a snapshot of " + settings.storage().cluster() + ".");
       }
       PrintStream log =
-          quiet ? new PrintStream(OutputStream.nullOutputStream()) : progress.logStream();
+          isQuiet ? new PrintStream(OutputStream.nullOutputStream()) : progress.logStream();
       RunDependencies dependencies =
           new RunDependencies(
               settings,
-              new SecretSource.Given(secret),
+              new SecretSource.FromEnvironment(secret),
               new SnapshotCatalog(new Bucket(s3, settings.storage(), deadline)),
               PartBuffers.forHeap(),
-              output == Output.JSON_LOG
+              output == LogMode.JSON_LOG
                   ? Log.to(log, context.clock())
                   : Log.toTerminal(log, context.clock()),
               progress,
@@ -80,7 +80,8 @@ public final class ManualBackup {
               Optional.empty(),
               Optional.of(label),
               UUID.randomUUID().toString());
-      return new Backup(dependencies).run(request, deadline, deadline.plus(Deadlines.CLEANUP));
+      return new Backup(dependencies)
+          .run(request, deadline, deadline.plus(Deadlines.CLEANUP_TIMEOUT));
     }
   }
 }

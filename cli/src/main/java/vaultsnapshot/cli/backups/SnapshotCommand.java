@@ -40,11 +40,11 @@ public final class SnapshotCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InvalidInputException, BackupException, InterruptedException {
-    formerOptions.refuseSecretFile();
-    ManualBackup.Output output =
-        options.json() && !context.isInteractive()
-            ? ManualBackup.Output.JSON_LOG
-            : ManualBackup.Output.WARNINGS;
+    formerOptions.requireNoSecretFile();
+    ManualBackup.LogMode output =
+        options.hasJsonOption() && !context.isInteractive()
+            ? ManualBackup.LogMode.JSON_LOG
+            : ManualBackup.LogMode.WARNINGS;
     Receipt receipt = ManualBackup.take(context, options.label(), output);
     options.print(context, receipt, StorageSettings.read(context.environment()).fullKey(""));
     return ExitCode.SUCCESS;

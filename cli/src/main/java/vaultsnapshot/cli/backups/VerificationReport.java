@@ -12,7 +12,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.RecordJson;
 
 /** The result of {@code vault-snapshot verify}. */
-record VerificationReport(List<ResultWithTime> snapshots) {
+record VerificationReport(List<ResultWithTime> results) {
 
   /**
    * A snapshot's result with its time.
@@ -29,32 +29,32 @@ record VerificationReport(List<ResultWithTime> snapshots) {
   }
 
   public boolean passed() {
-    return snapshots.stream().allMatch(finding -> finding.problems().isEmpty());
+    return results.stream().allMatch(result -> result.problems().isEmpty());
   }
 
   public String toJson() {
-    List<JsonObject> list = snapshots.stream().map(VerificationReport::json).toList();
-    return RecordJson.formatResult("verified", passed(), Map.of("snapshots", list));
+    List<JsonObject> jsonResults = results.stream().map(VerificationReport::resultToJson).toList();
+    return RecordJson.formatResult("verified", passed(), Map.of("snapshots", jsonResults));
   }
 
-  private static JsonObject json(ResultWithTime dated) {
-    SnapshotResult finding = dated.result();
+  private static JsonObject resultToJson(ResultWithTime resultWithTime) {
+    SnapshotResult result = resultWithTime.result();
     return Json.of(
         "key",
-        finding.key(),
+        result.key(),
         "time",
-        dated.time().map(Instant::toString),
+        resultWithTime.time().map(Instant::toString),
         "sizeBytes",
-        finding.sizeBytes(),
+        result.sizeBytes(),
         "raftIndex",
-        finding.content().map(content -> content.meta().index()),
+        result.content().map(content -> content.meta().index()),
         "raftTerm",
-        finding.content().map(content -> content.meta().term()),
+        result.content().map(content -> content.meta().term()),
         "entries",
-        finding.content().map(VerifiedSnapshot::entryCount),
+        result.content().map(VerifiedSnapshot::entryCount),
         "sha256",
-        finding.content().map(VerifiedSnapshot::sha256),
+        result.content().map(VerifiedSnapshot::sha256),
         "problems",
-        dated.problems());
+        resultWithTime.problems());
   }
 }

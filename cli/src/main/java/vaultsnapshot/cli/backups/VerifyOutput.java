@@ -18,16 +18,16 @@ import vaultsnapshot.core.text.Printable;
 final class VerifyOutput {
   private final CommandContext context;
   private final MaxAgeOption maxAge;
-  private final boolean json;
-  private final List<ResultWithTime> findings = new ArrayList<>();
-  private final List<SnapshotResult> bad = new ArrayList<>();
+  private final boolean printsJson;
+  private final List<ResultWithTime> results = new ArrayList<>();
+  private final List<SnapshotResult> badResults = new ArrayList<>();
   private int unreadableCount;
   private boolean hasCheckedAge;
 
-  VerifyOutput(CommandContext context, MaxAgeOption maxAge, boolean json) {
+  VerifyOutput(CommandContext context, MaxAgeOption maxAge, boolean printsJson) {
     this.context = context;
     this.maxAge = maxAge;
-    this.json = json;
+    this.printsJson = printsJson;
   }
 
   /** Adds a snapshot's result. --max-age applies to the first. */
@@ -38,14 +38,14 @@ final class VerifyOutput {
     if (result.problems().isEmpty()) {
       add(ageProblem.isPresent() ? "OLD" : "good", new ResultWithTime(result, time, ageProblem));
     } else {
-      bad.add(result);
+      badResults.add(result);
       add("BAD", new ResultWithTime(result, time, ageProblem));
     }
   }
 
   /** Adds a snapshot that was missing from the start, so that its age doesn't count. */
   void addDeleted(SnapshotResult result) {
-    bad.add(result);
+    badResults.add(result);
     add("BAD", new ResultWithTime(result, Optional.empty(), Optional.empty()));
   }
 
@@ -57,27 +57,27 @@ final class VerifyOutput {
     add("ERROR", new ResultWithTime(result, Optional.empty(), Optional.empty()));
   }
 
-  private void add(String mark, ResultWithTime finding) {
-    findings.add(finding);
-    if (!json) {
-      context.print("%-6s%s".formatted(mark, Printable.escapeLine(finding.result().key())));
-      finding.problems().forEach(problem -> context.print("      " + problem));
+  private void add(String mark, ResultWithTime resultWithTime) {
+    results.add(resultWithTime);
+    if (!printsJson) {
+      context.print("%-6s%s".formatted(mark, Printable.escapeLine(resultWithTime.result().key())));
+      resultWithTime.problems().forEach(problem -> context.print("      " + problem));
     }
   }
 
   /** Prints the verdict, and returns the exit code. */
   int finish() throws ExplainedException {
-    if (findings.isEmpty()) {
+    if (results.isEmpty()) {
       throw new ExplainedException(
           "Nothing was verified, because every selected snapshot has expired. To see the remaining ones, run 'vault-snapshot list'.");
     }
-    VerificationReport report = new VerificationReport(findings);
-    if (json) {
+    VerificationReport report = new VerificationReport(results);
+    if (printsJson) {
       context.printData(report.toJson().strip());
     } else {
       printVerdict(report);
     }
-    if (unreadableCount > 0 && bad.isEmpty()) {
+    if (unreadableCount > 0 && badResults.isEmpty()) {
       return ExitCode.FAILED;
     }
     return report.passed() ? ExitCode.SUCCESS : ExitCode.PROBLEM_FOUND;
@@ -88,27 +88,30 @@ final class VerifyOutput {
    * result of each snapshot.
    */
   private void printVerdict(VerificationReport report) {
-    String all = Amounts.count(findings.size(), "snapshot");
+    String snapshotCountText = Amounts.count(results.size(), "snapshot");
     if (unreadableCount > 0) {
       context.printError(
           "Incomplete: %d of %s couldn't be checked. Fix the cause under each ERROR, and verify again."
-              .formatted(unreadableCount, all));
+              .formatted(unreadableCount, snapshotCountText));
     }
-    if (!bad.isEmpty()) {
-      context.printError("Failed: %d of %s. %s".formatted(bad.size(), all, advice()));
+    if (!badResults.isEmpty()) {
+      context.printError(
+          "Failed: %d of %s. %s"
+              .formatted(badResults.size(), snapshotCountText, badSnapshotAdvice()));
     } else if (report.passed()) {
-      context.inform("Passed: %s, complete and undamaged.".formatted(all));
+      context.inform("Passed: %s, complete and undamaged.".formatted(snapshotCountText));
     } else if (unreadableCount == 0) {
       context.printError(
-          "Failed: %s complete and undamaged, but not recent enough for --max-age.".formatted(all));
+          "Failed: %s complete and undamaged, but not recent enough for --max-age."
+              .formatted(snapshotCountText));
     }
   }
 
-  private String advice() {
+  private String badSnapshotAdvice() {
     if (context.historyOption().address().isPresent()) {
       return "Don't restore a snapshot that is marked BAD.";
     }
-    return bad.stream().allMatch(StoredSnapshotCheck::isOnlyMoved)
+    return badResults.stream().allMatch(StoredSnapshotCheck::isOnlyMoved)
         ? "Before you restore a snapshot that was moved, check that its old prefix belongs to the right cluster."
         : "Don't restore a snapshot that is marked BAD, unless it is only archived, or only its receipt (.json metadata file) is missing or unreadable.";
   }

@@ -15,12 +15,12 @@ import vaultsnapshot.recovery.restore.send.RestoreStage;
  * them too, because it also restores a snapshot.
  */
 public final class StageTexts {
-  public static final String NO_DEADLOCK_GUARD =
+  public static final String NO_DEADLOCK_GUARD_WARNING =
       "Warning: The CLI couldn't observe autopilot, so it can't time the restore to avoid a rare deadlock in Vault. The restore continues, so don't interrupt it. For the causes, and if Vault hangs, see docs/outage/restore-hangs.md";
 
   private static final String END_PAUSE_COMMAND = CommandRenderer.plain().inline("end-pause");
 
-  public static final String END_DENIED =
+  public static final String END_PAUSE_DENIED_WARNING =
       "Your token isn't allowed to end the pause, so clients may still get HTTP 429. Leave this command running, because it retries for up to 5 minutes. Now ask an administrator to run: "
           + END_PAUSE_COMMAND;
 
@@ -68,7 +68,7 @@ public final class StageTexts {
    */
   public static String describePauseState(PauseState state, String program) {
     if (!state.quotasNotReverted().isEmpty()) {
-      return stuck(state.quotasNotReverted(), program);
+      return stuckPauseAdvice(state.quotasNotReverted(), program);
     }
     if (!state.quotasLeftUnlimited().isEmpty()) {
       return "The pause of client requests has ended. However, the CLI couldn't find the original rates of the quotas that it had lowered to block clients. These quotas are now unlimited, so set their rates again:"
@@ -86,31 +86,31 @@ public final class StageTexts {
   }
 
   /** Never suggests writing the quota configuration, from which {@code end-pause} reads. */
-  private static String stuck(List<String> paths, String program) {
+  private static String stuckPauseAdvice(List<String> paths, String program) {
     String advice =
         "The pause hasn't fully ended, so clients may still get HTTP 429. The CLI couldn't reset %s. Don't edit %s, which may still hold your original settings. With an administrator's token, run: %s"
             .formatted(
                 Printable.escapeLine(String.join(", ", paths)),
-                RateLimits.CONFIG,
+                RateLimits.CONFIG_PATH,
                 END_PAUSE_COMMAND);
-    String deletions =
+    String deleteCommands =
         paths.stream()
-            .filter(path -> !path.equals(RateLimits.CONFIG))
+            .filter(path -> !path.equals(RateLimits.CONFIG_PATH))
             .map(Printable::shellWord)
             .map(path -> "\n  %s read %s\n  %s delete %s".formatted(program, path, program, path))
             .collect(Collectors.joining());
-    return deletions.isEmpty()
+    return deleteCommands.isEmpty()
         ? advice
         : advice
             + "\nIf that fails too, delete the quotas with these commands, run 'end-pause' again, and then recreate your own quotas with their original rates:"
-            + deletions;
+            + deleteCommands;
   }
 
   public static String selfSealedNamespacesWarning(SelfSealedNamespace namespace) {
     String arguments =
-        (namespace.parent().isEmpty()
+        (namespace.parentPath().isEmpty()
                 ? ""
-                : "-namespace=" + Printable.shellWord(namespace.parent()) + " ")
+                : "-namespace=" + Printable.shellWord(namespace.parentPath()) + " ")
             + Printable.shellWord(namespace.name());
     return """
     After the data is written, %s will be unavailable until you seal the parent namespace %s and unseal it with its own keys:
@@ -118,7 +118,7 @@ public final class StageTexts {
       bao namespace unseal %s\
     """
         .formatted(
-            Printable.escapeLine(String.join(", ", namespace.children())),
+            Printable.escapeLine(String.join(", ", namespace.descendantPaths())),
             Printable.escapeLine(namespace.path()),
             arguments,
             arguments);

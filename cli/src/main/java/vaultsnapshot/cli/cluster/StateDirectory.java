@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.restore.DiskSync;
 /** Chooses and creates the directory for the files that the CLI keeps between runs. */
 public final class StateDirectory {
   private static final String NAME = "vault-snapshot";
-  private static final String IN_HOME = ".local/state/" + NAME;
+  private static final String PATH_IN_HOME = ".local/state/" + NAME;
 
   private StateDirectory() {}
 
@@ -36,21 +36,24 @@ public final class StateDirectory {
    * already has there, because in a container, {@code HOME} may be the only lasting volume.
    */
   public static List<Path> candidates(CommandContext context) {
-    String state = context.variables().getOrDefault("XDG_STATE_HOME", "");
+    String xdgStateHome = context.variables().getOrDefault("XDG_STATE_HOME", "");
     // The XDG specification says to ignore a relative path.
-    if (state.startsWith("/")) {
-      return List.of(Path.of(state, NAME));
+    if (xdgStateHome.startsWith("/")) {
+      return List.of(Path.of(xdgStateHome, NAME));
     }
     Path home = context.resolveFile("~/").toAbsolutePath();
-    Optional<Path> inOwnHome =
+    Optional<Path> directoryInRootHome =
         HomeDirectory.fromPasswd()
-            .filter(_ -> isRootInAnotherUsersHome(home) && !belongsToRoot(home.resolve(IN_HOME)))
-            .map(own -> own.resolve(IN_HOME))
+            .filter(
+                _ -> isRootInAnotherUsersHome(home) && !belongsToRoot(home.resolve(PATH_IN_HOME)))
+            .map(rootHome -> rootHome.resolve(PATH_IN_HOME))
             .filter(StateDirectory::canBeCreated);
-    return Stream.concat(inOwnHome.stream(), Stream.of(home.resolve(IN_HOME))).distinct().toList();
+    return Stream.concat(directoryInRootHome.stream(), Stream.of(home.resolve(PATH_IN_HOME)))
+        .distinct()
+        .toList();
   }
 
-  public static Path preferred(CommandContext context) {
+  public static Path preferredPath(CommandContext context) {
     return candidates(context).getFirst();
   }
 
@@ -94,7 +97,7 @@ public final class StateDirectory {
     Files.createDirectories(
         directory,
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    DiskSync.syncAncestorsOf(directory);
+    DiskSync.trySyncAncestorsOf(directory);
     return directory;
   }
 
@@ -107,7 +110,7 @@ public final class StateDirectory {
   private static boolean belongsToRoot(Path path) {
     try {
       return Files.getAttribute(path, "unix:uid").equals(0);
-    } catch (IOException missing) {
+    } catch (IOException unreadableHome) {
       return false;
     }
   }

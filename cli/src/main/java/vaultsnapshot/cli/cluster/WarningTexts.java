@@ -1,6 +1,6 @@
 package vaultsnapshot.cli.cluster;
 
-import static vaultsnapshot.cli.terminal.Rows.row;
+import static vaultsnapshot.cli.terminal.LabeledRows.row;
 
 import java.time.Duration;
 import java.util.List;
@@ -19,15 +19,15 @@ public final class WarningTexts {
   private WarningTexts() {}
 
   /** Returns the risk, and on a second line what to do before the restore. */
-  public static String inPlan(TargetWarning warning) {
-    return risk(warning) + "\n" + advice(warning);
+  public static String riskAndAdvice(TargetWarning warning) {
+    return describeRisk(warning) + "\n" + advice(warning);
   }
 
   /**
    * Returns a one-line description of the risk, without advice. The plan prints it, and the result
    * may repeat it.
    */
-  public static String risk(TargetWarning warning) {
+  public static String describeRisk(TargetWarning warning) {
     return switch (warning) {
       case TargetWarning.NewerSnapshot(ServerVersion snapshot, ServerVersion server) ->
           Printable.escapeLine(
@@ -84,7 +84,7 @@ public final class WarningTexts {
   }
 
   /** Returns the rows that list what won't work as it did in the source cluster. */
-  public static String report(RewriteReport report, ListLimit listLimit) {
+  public static String formatRewriteReport(RewriteReport report, ListLimit listLimit) {
     return row("Security", report.widenedAccess(), listLimit)
         + row("Skipped", report.leftOut(), listLimit)
         + row("To do", report.manualSteps(), listLimit);
@@ -108,9 +108,9 @@ public final class WarningTexts {
       case TargetWarning.LargeMountTable table ->
           "Before you confirm, set max_entry_size = %d in the storage block of each node, and restart the nodes."
               .formatted(2L * table.bytes());
-      case TargetWarning.OldKeyVersion old ->
+      case TargetWarning.OldKeyVersion oldKeyVersion ->
           "Make sure that this key version is enabled before you confirm. The CLI's attempt to decrypt with it failed: "
-              + Printable.escapeLine(old.reason());
+              + Printable.escapeLine(oldKeyVersion.reason());
       case TargetWarning.SlowUpload _ ->
           "Run this command on a host near the cluster, or increase http_read_timeout and restart the nodes. The timeout doesn't apply if your proxy buffers uploads.";
       case TargetWarning.UnmeasuredUpload _ ->

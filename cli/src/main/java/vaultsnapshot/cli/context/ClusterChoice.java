@@ -30,13 +30,13 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
  * outage. The stack never supplies Vault's address.
  */
 public final class ClusterChoice {
-  private static final String BUCKET = "SNAPSHOT_BUCKET";
-  private static final String CLUSTER = "CLUSTER_NAME";
+  private static final String BUCKET_VARIABLE = "SNAPSHOT_BUCKET";
+  private static final String CLUSTER_VARIABLE = "CLUSTER_NAME";
 
   private final Optional<Path> samConfig;
   private Optional<BackupStack> stack = Optional.empty();
-  private boolean isDecided;
-  private boolean isGuessed;
+  private boolean isStackResolved;
+  private boolean isStackGuessed;
   private List<String> searchProblems = List.of();
 
   @Spec private CommandSpec specification = CommandSpec.create();
@@ -58,7 +58,7 @@ public final class ClusterChoice {
   }
 
   /** Returns the value of {@code --cluster}. */
-  public Optional<String> option() {
+  public Optional<String> clusterOption() {
     return option;
   }
 
@@ -68,7 +68,7 @@ public final class ClusterChoice {
    * be allowed to guess.
    */
   Optional<String> optionToSuggest() {
-    return isGuessed ? stack.map(BackupStack::cluster) : option;
+    return isStackGuessed ? stack.map(BackupStack::cluster) : option;
   }
 
   /**
@@ -84,7 +84,7 @@ public final class ClusterChoice {
     return samConfig;
   }
 
-  public StackFinder finder(CommandContext context) throws IOException {
+  public StackFinder createStackFinder(CommandContext context) throws IOException {
     samConfig
         .flatMap(SamEnvironment::findYaml)
         .ifPresent(yaml ->
@@ -101,41 +101,42 @@ public final class ClusterChoice {
    * the first successful call queries CloudFormation.
    */
   public void resolveStack(CommandContext context) throws IOException {
-    Environment given = new Environment(context.variables(), new InputProblems());
-    Optional<String> variable = given.text(CLUSTER);
+    Environment environment = new Environment(context.variables(), new InputProblems());
+    Optional<String> variable = environment.text(CLUSTER_VARIABLE);
     if (option.isPresent() && variable.isPresent() && !option.equals(variable)) {
       throw new InvalidInputException(
           ("--cluster differs from CLUSTER_NAME, which is %s. Unset CLUSTER_NAME and SNAPSHOT_BUCKET,"
                   + " or omit --cluster")
               .formatted(variable.get()));
     }
-    if (isDecided) {
+    if (isStackResolved) {
       return;
     }
-    if (given.text(BUCKET).isPresent()) {
-      isDecided = true;
-      // Don't warn if CLUSTER_NAME is set too: the user has then chosen this cluster's bucket
-      // explicitly.
+    if (environment.text(BUCKET_VARIABLE).isPresent()) {
+      isStackResolved = true;
+      // Don't warn if CLUSTER_NAME_PATTERN is set too: the user has then chosen this cluster's
+      // bucket explicitly.
       if (option.isPresent() && variable.isEmpty()) {
         context.warn(
             ("Warning: Using the bucket %s, because SNAPSHOT_BUCKET is set. If the cluster %s"
                     + " is backed up to a different bucket, unset SNAPSHOT_BUCKET.")
-                .formatted(given.text(BUCKET).orElseThrow(), option.get()));
+                .formatted(environment.text(BUCKET_VARIABLE).orElseThrow(), option.get()));
       }
       return;
     }
     try {
-      StackFinder finder = finder(context);
-      stack = option.isPresent() ? Optional.of(finder.find(option)) : finder.inSamConfig(variable);
-      if (stack.isEmpty() && commandOnlyReads()) {
+      StackFinder finder = createStackFinder(context);
+      stack =
+          option.isPresent() ? Optional.of(finder.find(option)) : finder.findViaSamConfig(variable);
+      if (stack.isEmpty() && mayGuessStack()) {
         searchRegion(finder, variable);
       }
-    } catch (InvalidInputException wrong) {
-      throw new InvalidInputException(withWorkaroundHint(wrong));
+    } catch (InvalidInputException invalidInput) {
+      throw new InvalidInputException(withWorkaroundHint(invalidInput));
     } catch (ExplainedException failure) {
       throw new ExplainedException(withWorkaroundHint(failure), failure);
     }
-    isDecided = true;
+    isStackResolved = true;
     if (stack.isPresent() && option.isEmpty()) {
       context.inform(
           "Reading the snapshots of %s, from the stack %s."
@@ -149,7 +150,7 @@ public final class ClusterChoice {
         + "\nTo work without the stack, set SNAPSHOT_BUCKET and CLUSTER_NAME.";
   }
 
-  private boolean commandOnlyReads() {
+  private boolean mayGuessStack() {
     // Picocli injects only this mixin's own CommandSpec, so reach the parsed command line through
     // the command that the --cluster option belongs to.
     return Optional.ofNullable(specification.findOption("--cluster"))
@@ -168,26 +169,26 @@ public final class ClusterChoice {
   private void searchRegion(StackFinder finder, Optional<String> cluster) {
     try {
       stack = Optional.of(finder.find(cluster));
-      isGuessed = true;
-    } catch (InvalidInputException unclear) {
-      searchProblems = unclear.problems();
+      isStackGuessed = true;
+    } catch (InvalidInputException noSingleStack) {
+      searchProblems = noSingleStack.problems();
     } catch (ExplainedException failure) {
       searchProblems = List.of(failure.getMessage());
     }
   }
 
   /**
-   * Returns a copy of the environment variables, with SNAPSHOT_BUCKET and CLUSTER_NAME set from
-   * {@code --cluster} and from the stack that {@link #resolveStack} found.
+   * Returns a copy of the environment variables, with SNAPSHOT_BUCKET and CLUSTER_NAME_PATTERN set
+   * from {@code --cluster} and from the stack that {@link #resolveStack} found.
    */
   public Map<String, String> variablesForReading(Map<String, String> variables) {
-    Map<String, String> all = new HashMap<>(variables);
-    option.ifPresent(name -> all.put(CLUSTER, name));
+    Map<String, String> mergedVariables = new HashMap<>(variables);
+    option.ifPresent(name -> mergedVariables.put(CLUSTER_VARIABLE, name));
     if (stack.isPresent()) {
-      all.put(BUCKET, stack.get().bucket());
-      all.put(CLUSTER, stack.get().cluster());
+      mergedVariables.put(BUCKET_VARIABLE, stack.get().bucket());
+      mergedVariables.put(CLUSTER_VARIABLE, stack.get().cluster());
     }
-    return all;
+    return mergedVariables;
   }
 
   /**
@@ -206,9 +207,9 @@ public final class ClusterChoice {
    */
   public Optional<String> keyAdviceFor(Throwable failure, Map<String, String> variables) {
     boolean mayNeedKey =
-        Failures.chain(failure).stream()
+        Failures.causeChain(failure).stream()
             .anyMatch(cause -> cause instanceof BucketException s3 && s3.mayNeedKmsKey());
-    String variable = StorageSettings.KEY_VARIABLE;
+    String variable = StorageSettings.KMS_KEY_VARIABLE;
     return stack
         .flatMap(BackupStack::kmsKeyArn)
         .filter(key -> mayNeedKey && !key.equals(variables.get(variable)))
@@ -219,7 +220,7 @@ public final class ClusterChoice {
 
   /** Returns the AWS profile of the stack that {@link #resolveStack} has found. */
   Optional<String> stackProfile() {
-    return stack.flatMap(found -> found.account().profile());
+    return stack.flatMap(backupStack -> backupStack.account().profile());
   }
 
   /**
@@ -227,6 +228,8 @@ public final class ClusterChoice {
    * nothing for other buckets, which use the shell's AWS settings.
    */
   public Optional<AwsAccount> accountOf(String bucket) {
-    return stack.filter(found -> found.bucket().equals(bucket)).map(BackupStack::account);
+    return stack
+        .filter(backupStack -> backupStack.bucket().equals(bucket))
+        .map(BackupStack::account);
   }
 }

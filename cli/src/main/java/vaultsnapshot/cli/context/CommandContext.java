@@ -54,10 +54,10 @@ public record CommandContext(
     Layout.Streams layouts,
     LoginToken loginToken,
     AwsProfileChoice aws,
-    StatusLine status,
+    StatusLine statusLine,
     OutputState outputState,
     Path workingDirectory) {
-  public static final String DRY_RUN = "This was a dry run. Nothing was changed.";
+  public static final String DRY_RUN_MESSAGE = "This was a dry run. Nothing was changed.";
 
   private static final List<String> VARIABLES_PRINTED_IN_PATHS =
       List.of("VAULT_NAMESPACE", "BAO_NAMESPACE", "SNAPSHOT_PREFIX", "TMPDIR", "XDG_STATE_HOME");
@@ -108,12 +108,12 @@ public record CommandContext(
 
   /** Prints a line to standard output, unless its kind has another place. */
   public void print(TextKind kind, String line) {
-    place(kind, line, this::print);
+    printByKind(kind, line, this::print);
   }
 
   /** Prints rendered lines to standard output. */
   public void printLines(List<Line> lines) {
-    status.erase();
+    statusLine.erase();
     Line.print(lines, out, layouts.out());
   }
 
@@ -146,17 +146,17 @@ public record CommandContext(
 
   /** Prints a line to standard error, unless the output mode puts this kind of text elsewhere. */
   public void inform(TextKind kind, String line) {
-    place(kind, line, this::inform);
+    printByKind(kind, line, this::inform);
   }
 
   /**
    * Makes the output compact, if a person reads all of it on a terminal.
    *
-   * @param typed the command-line arguments, which a header doesn't repeat
+   * @param typedArguments the command-line arguments, which a header doesn't repeat
    */
-  public void preferCompact(List<String> typed) {
+  public void preferCompact(List<String> typedArguments) {
     if (isInteractive && layouts.shareDestination() && !layouts.out().isPlain()) {
-      outputState.makeCompact(typed);
+      outputState.makeCompact(typedArguments);
     }
   }
 
@@ -164,9 +164,9 @@ public record CommandContext(
     return outputState.outputMode();
   }
 
-  private void place(TextKind kind, String line, Consumer<String> screen) {
+  private void printByKind(TextKind kind, String line, Consumer<String> printToScreen) {
     switch (outputMode().placeOf(kind)) {
-      case SCREEN -> screen.accept(line);
+      case SCREEN -> printToScreen.accept(line);
       case STATUS_LINE -> showStatus(line);
       case HEADER -> {
         outputState.addSnapshotLine(line);
@@ -181,7 +181,7 @@ public record CommandContext(
   }
 
   private void showStatus(String line) {
-    status.show(layouts.err().window().cutToRow(Printable.escapeLine(line)));
+    statusLine.show(layouts.err().window().cutToRow(Printable.escapeLine(line)));
   }
 
   /**
@@ -189,7 +189,7 @@ public record CommandContext(
    * header. An earlier warning, error or question must show which snapshot it is about.
    */
   private void flushPendingLines() {
-    status.erase();
+    statusLine.erase();
     outputState
         .drainSnapshotLines()
         .forEach(line -> layouts.err().println(err, line, Layout.Colour.NONE));
@@ -212,14 +212,14 @@ public record CommandContext(
 
   /** Prints a note unless the command already has, as when it selects two snapshots. */
   public void informOnce(String line) {
-    if (outputState.isFirstMention(line)) {
+    if (outputState.recordIfFirstMention(line)) {
       inform(line);
     }
   }
 
   /** Prints a warning unless the command already has. */
   public void warnOnce(String line) {
-    if (outputState.isFirstMention(line)) {
+    if (outputState.recordIfFirstMention(line)) {
       warn(line);
     }
   }
@@ -233,48 +233,51 @@ public record CommandContext(
   /**
    * Prints a question and returns the answer with all whitespace removed.
    *
-   * @param expected a description of the expected answer, for the error message if the input ends
+   * @param expectedAnswer a description of the expected answer, for the error message if the input
+   *     ends
    */
-  public String ask(String question, String expected) throws IOException, InterruptedException {
-    return askForLine(question, expected).replaceAll("\\s", "");
+  public String ask(String question, String expectedAnswer)
+      throws IOException, InterruptedException {
+    return askForLine(question, expectedAnswer).replaceAll("\\s", "");
   }
 
   /**
    * Prints a question and returns the answer. Unlike {@link #ask}, keeps the spaces between words.
    */
-  public String askForLine(String question, String expected)
+  public String askForLine(String question, String expectedAnswer)
       throws IOException, InterruptedException {
     flushPendingLines();
     HiddenInput.discardUnread();
     out.print(layouts.out().wrap(question));
     out.flush();
-    RedirectedOutput.showQuestion(out);
-    byte[] answer = StandardInput.readText(in, expected);
+    RedirectedOutput.repeatQuestionIfRedirected(out);
+    byte[] answer = StandardInput.readLine(in, expectedAnswer);
     // Skip lines that contain keys, because a script may have piped more unseal keys than the last
     // key prompt needed.
     while (!isInteractive && KeyLine.hasKey(answer)) {
       Arrays.fill(answer, (byte) 0);
-      answer = StandardInput.readText(in, expected);
+      answer = StandardInput.readLine(in, expectedAnswer);
     }
     return new String(answer, UTF_8).strip();
   }
 
   /** Asks a question, and returns whether the answer is yes. */
-  public boolean confirms(String question) throws IOException, InterruptedException {
-    return confirms(question, "yes or no");
+  public boolean askYesOrNo(String question) throws IOException, InterruptedException {
+    return askYesOrNo(question, "yes or no");
   }
 
-  private boolean confirms(String question, String expected)
+  private boolean askYesOrNo(String question, String expectedAnswer)
       throws IOException, InterruptedException {
-    return ask(question + (isInteractive ? " [y/N] " : " [y/N]\n"), expected).matches("(?i)y|yes");
+    return ask(question + (isInteractive ? " [y/N] " : " [y/N]\n"), expectedAnswer)
+        .matches("(?i)y|yes");
   }
 
   /**
    * Asks a question, and returns whether the answer is yes. If standard input has ended, the error
    * suggests {@code --yes}.
    */
-  public boolean confirmsWithYesHint(String question) throws IOException, InterruptedException {
-    return confirms(question, "yes or no. To confirm without a prompt, add --yes");
+  public boolean askYesOrNoWithYesHint(String question) throws IOException, InterruptedException {
+    return askYesOrNo(question, "yes or no. To confirm without a prompt, add --yes");
   }
 
   public CommandContext withWorkingDirectory(Path directory) {
@@ -291,7 +294,7 @@ public record CommandContext(
         layouts,
         loginToken,
         aws,
-        status,
+        statusLine,
         outputState,
         directory);
   }
@@ -311,12 +314,12 @@ public record CommandContext(
         layouts,
         loginToken,
         aws,
-        status,
+        statusLine,
         outputState,
         workingDirectory);
   }
 
-  public CommandContext with(InputStream input) {
+  public CommandContext withInput(InputStream input) {
     return withStreams(input, out, err, layouts);
   }
 
@@ -332,27 +335,27 @@ public record CommandContext(
    * Returns the program's name for suggested commands. If the CLI isn't on the PATH, the launcher
    * script passes its path in a system property.
    */
-  public static String program() {
+  public static String programName() {
     return Printable.shellWord(System.getProperty("vaultsnapshot.program", "vault-snapshot"));
   }
 
   /** Returns a copy of this context with another standard output. */
-  public CommandContext with(PrintStream output) {
+  public CommandContext withOutput(PrintStream output) {
     return withStreams(in, output, err, layouts);
   }
 
-  public CommandContext with(Layout.Streams other) {
-    return withStreams(in, out, err, other);
+  public CommandContext with(Layout.Streams newLayouts) {
+    return withStreams(in, out, err, newLayouts);
   }
 
   /**
    * Returns a copy of this context that redacts these secrets on standard error, and any in the
    * variables that become part of paths.
    */
-  public CommandContext redacting(SecretsInArguments secrets) {
+  public CommandContext withRedaction(SecretsInArguments secrets) {
     List<String> values =
         VARIABLES_PRINTED_IN_PATHS.stream().map(name -> variables.getOrDefault(name, "")).toList();
-    return withStreams(in, out, new SafeOutput(err, secrets.and(values)), layouts);
+    return withStreams(in, out, new SafeOutput(err, secrets.withSecretsIn(values)), layouts);
   }
 
   /** Returns a copy of this context that prints nothing to standard error. */
@@ -395,9 +398,9 @@ public record CommandContext(
     if (environment.text("VAULT_TOKEN").isPresent()) {
       return environment;
     }
-    Map<String, String> all = new HashMap<>(environment.variables());
-    all.put("VAULT_TOKEN", loginToken.find());
-    return new Environment(all, environment.problems());
+    Map<String, String> variablesWithToken = new HashMap<>(environment.variables());
+    variablesWithToken.put("VAULT_TOKEN", loginToken.find());
+    return new Environment(variablesWithToken, environment.problems());
   }
 
   /**
@@ -435,7 +438,7 @@ public record CommandContext(
    * Java itself ignores that variable.
    */
   public Path temporaryDirectory() {
-    String folder = variables.getOrDefault("TMPDIR", "");
-    return Path.of(folder.isEmpty() ? System.getProperty("java.io.tmpdir") : folder);
+    String directory = variables.getOrDefault("TMPDIR", "");
+    return Path.of(directory.isEmpty() ? System.getProperty("java.io.tmpdir") : directory);
   }
 }

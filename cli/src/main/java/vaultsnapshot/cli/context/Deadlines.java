@@ -7,22 +7,22 @@ import java.time.Instant;
  * The timeouts that keep a command from hanging forever. They are longer than any command needs.
  */
 public final class Deadlines {
-  private static final Duration LOOKUP = Duration.ofMinutes(15);
-  private static final Duration TRANSFER = Duration.ofHours(12);
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofMinutes(15);
+  private static final Duration TRANSFER_TIMEOUT = Duration.ofHours(12);
 
   /**
    * The extra time after a transfer's deadline for aborting the upload and revoking the Vault
    * token.
    */
-  public static final Duration CLEANUP = Duration.ofMinutes(1);
+  public static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(1);
 
   private Deadlines() {}
 
   public static Instant forLookup() {
-    return Instant.now().plus(LOOKUP);
+    return Instant.now().plus(LOOKUP_TIMEOUT);
   }
 
   public static Instant forTransfer() {
-    return Instant.now().plus(TRANSFER);
+    return Instant.now().plus(TRANSFER_TIMEOUT);
   }
 }

@@ -11,9 +11,10 @@ public final class HistoryCache implements AutoCloseable {
 
   HistoryCache() {}
 
-  public StoredHistory get(Task<StoredHistory> create) throws IOException, InterruptedException {
+  public StoredHistory getOrCreate(Task<StoredHistory> factory)
+      throws IOException, InterruptedException {
     if (history.isEmpty()) {
-      history = Optional.of(create.run());
+      history = Optional.of(factory.run());
     }
     return history.get();
   }

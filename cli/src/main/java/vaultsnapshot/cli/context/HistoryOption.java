@@ -30,14 +30,15 @@ public final class HistoryOption {
   /**
    * Validates the option. Call this before the command runs.
    *
-   * @param typed the command-line arguments
+   * @param typedArguments the command-line arguments
    */
-  public void parse(CommandContext context, List<String> typed) throws InvalidInputException {
-    arguments = List.copyOf(typed);
+  public void parse(CommandContext context, List<String> typedArguments)
+      throws InvalidInputException {
+    arguments = List.copyOf(typedArguments);
     if (option.isEmpty()) {
       return;
     }
-    if (context.clusterChoice().option().isPresent()) {
+    if (context.clusterChoice().clusterOption().isPresent()) {
       throw new InvalidInputException(
           "--history can't be combined with --cluster, because each says where the snapshots are");
     }
@@ -62,7 +63,8 @@ public final class HistoryOption {
    */
   public String optionToSuggest() {
     return address
-        .map(given -> " " + OPTION + " " + Printable.shellWord(given.toOptionValue()))
+        .map(historyAddress ->
+            " " + OPTION + " " + Printable.shellWord(historyAddress.toOptionValue()))
         .orElse("");
   }
 }

@@ -13,12 +13,12 @@ public final class InterruptHandler {
   /** Runs a command, and returns its exit code. Ctrl-C interrupts the command's thread. */
   public static int run(IntSupplier command) {
     Thread thread = Thread.currentThread();
-    CompletableFuture<Boolean> ended = new CompletableFuture<>();
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupt(thread, ended)));
+    CompletableFuture<Boolean> commandEnd = new CompletableFuture<>();
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> interrupt(thread, commandEnd)));
     try {
       return command.getAsInt();
     } finally {
-      ended.complete(true);
+      commandEnd.complete(true);
     }
   }
 
@@ -26,10 +26,10 @@ public final class InterruptHandler {
    * Interrupts the command, and waits for it to clean up. Waits for a future instead of joining the
    * thread, which stays alive because its call of System.exit waits for this shutdown hook.
    */
-  private static void interrupt(Thread command, CompletableFuture<Boolean> ended) {
-    if (!ended.isDone()) {
+  private static void interrupt(Thread command, CompletableFuture<Boolean> commandEnd) {
+    if (!commandEnd.isDone()) {
       command.interrupt();
-      ended.completeOnTimeout(false, CLEANUP_SECONDS, TimeUnit.SECONDS).join();
+      commandEnd.completeOnTimeout(false, CLEANUP_SECONDS, TimeUnit.SECONDS).join();
     }
   }
 }

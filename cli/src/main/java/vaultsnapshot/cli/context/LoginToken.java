@@ -28,16 +28,16 @@ public final class LoginToken {
    * Matches the {@code token_helper} setting in the config file of the Vault or OpenBao CLI. The
    * file is HCL or JSON, and can have no other setting.
    */
-  private static final Pattern SETTING =
+  private static final Pattern TOKEN_HELPER_SETTING =
       Pattern.compile("(?m)^[ \\t{]*+\"?token_helper\"?\\s*+[=:]\\s*+\"([^\"\\n]++)\"");
 
   private static final Pattern BLOCK_COMMENT = Pattern.compile("(?ms)^[ \\t]*+/\\*.*?\\*/");
 
-  private final Environment shell;
+  private final Environment environment;
   private Optional<String> token = Optional.empty();
 
   LoginToken(Map<String, String> variables) {
-    this.shell = new Environment(variables, new InputProblems());
+    this.environment = new Environment(variables, new InputProblems());
   }
 
   /**
@@ -46,7 +46,7 @@ public final class LoginToken {
    */
   synchronized String find() throws InvalidInputException {
     if (token.isEmpty()) {
-      token = Optional.of(search());
+      token = Optional.of(readStoredToken());
     }
     return token.get();
   }
@@ -56,38 +56,41 @@ public final class LoginToken {
    * only if BAO_ADDR is set without VAULT_ADDR, because {@code bao} reads both variables, but
    * {@code vault} doesn't read BAO_ADDR.
    */
-  private String search() throws InvalidInputException {
-    boolean usesBao = shell.text("VAULT_ADDR").isEmpty() && shell.text("BAO_ADDR").isPresent();
-    Path vaultConfig = path(shell.text("VAULT_CONFIG_PATH").orElse("~/.vault"));
-    Path baoConfig = path(baoVariable("CONFIG_PATH").orElse("~/.bao"));
+  private String readStoredToken() throws InvalidInputException {
+    boolean usesBao =
+        environment.text("VAULT_ADDR").isEmpty() && environment.text("BAO_ADDR").isPresent();
+    Path vaultConfig = resolveConfigFile(environment.text("VAULT_CONFIG_PATH").orElse("~/.vault"));
+    Path baoConfig = resolveConfigFile(baoVariable("CONFIG_PATH").orElse("~/.bao"));
 
     // If a helper is configured, use its result even if that is empty. ~/.vault-token could only
     // have an old token from before the helper was set up.
-    Optional<String> own = askHelper(usesBao ? baoConfig : vaultConfig);
-    if (own.isPresent()) {
-      return own.get();
+    Optional<String> helperToken = runHelperIfConfigured(usesBao ? baoConfig : vaultConfig);
+    if (helperToken.isPresent()) {
+      return helperToken.get();
     }
-    Optional<String> ofBao = usesBao ? Optional.empty() : askHelper(baoConfig);
-    if (ofBao.isPresent() && !ofBao.get().isEmpty()) {
-      return ofBao.get();
+    Optional<String> baoHelperToken = usesBao ? Optional.empty() : runHelperIfConfigured(baoConfig);
+    if (baoHelperToken.isPresent() && !baoHelperToken.get().isEmpty()) {
+      return baoHelperToken.get();
     }
-    return read(path(baoVariable("TOKEN_PATH").orElse("~/.vault-token"))).strip();
+    return readOrEmpty(resolveConfigFile(baoVariable("TOKEN_PATH").orElse("~/.vault-token")))
+        .strip();
   }
 
   private Optional<String> baoVariable(String name) {
-    return shell.text("BAO_" + name).or(() -> shell.text("VAULT_" + name));
+    return environment.text("BAO_" + name).or(() -> environment.text("VAULT_" + name));
   }
 
-  private Path path(String name) {
-    return HomeDirectory.configFile(name, shell.variables());
+  private Path resolveConfigFile(String name) {
+    return HomeDirectory.configFile(name, environment.variables());
   }
 
   /**
    * Runs the token helper that a config file names, and returns its output. Returns nothing if the
    * file names no helper, for example because {@code ~/.vault} is an Ansible file.
    */
-  private Optional<String> askHelper(Path config) throws InvalidInputException {
-    Matcher setting = SETTING.matcher(BLOCK_COMMENT.matcher(read(config)).replaceAll(""));
+  private Optional<String> runHelperIfConfigured(Path config) throws InvalidInputException {
+    Matcher setting =
+        TOKEN_HELPER_SETTING.matcher(BLOCK_COMMENT.matcher(readOrEmpty(config)).replaceAll(""));
     if (!setting.find()) {
       return Optional.empty();
     }
@@ -96,15 +99,15 @@ public final class LoginToken {
     String program = Path.of(setting.group(1)).toAbsolutePath().toString();
     String problem;
     try {
-      Process helper = start(program);
-      String printed = new String(helper.getInputStream().readNBytes(MAX_BYTES), UTF_8);
+      Process helper = startHelper(program);
+      String helperOutput = new String(helper.getInputStream().readNBytes(MAX_BYTES), UTF_8);
       helper.getInputStream().close();
       int exitCode = helper.onExit().join().exitValue();
       if (exitCode == 0) {
-        return Optional.of(printed.strip());
+        return Optional.of(helperOutput.strip());
       }
       problem = "failed with exit code " + exitCode;
-    } catch (IOException missing) {
+    } catch (IOException startFailure) {
       problem = "can't be started";
     }
     throw new InvalidInputException(
@@ -117,23 +120,24 @@ public final class LoginToken {
    * Starts the token helper, and passes it only the first address in VAULT_ADDR. This CLI accepts a
    * list there, but helpers store a token per address.
    */
-  private Process start(String program) throws IOException {
+  private Process startHelper(String program) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(program, "get")
             .redirectInput(new File("/dev/null"))
             .redirectError(ProcessBuilder.Redirect.INHERIT);
     builder.environment().clear();
-    builder.environment().putAll(shell.variables());
-    String addresses = shell.text("VAULT_ADDR").or(() -> shell.text("BAO_ADDR")).orElse("");
-    String first = addresses.replaceFirst("\\s*,.*", "");
-    builder.environment().putAll(Map.of("VAULT_ADDR", first, "BAO_ADDR", first));
+    builder.environment().putAll(environment.variables());
+    String addresses =
+        environment.text("VAULT_ADDR").or(() -> environment.text("BAO_ADDR")).orElse("");
+    String firstAddress = addresses.replaceFirst("\\s*,.*", "");
+    builder.environment().putAll(Map.of("VAULT_ADDR", firstAddress, "BAO_ADDR", firstAddress));
     return builder.start();
   }
 
-  private static String read(Path file) {
+  private static String readOrEmpty(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
       return TextDecoder.decode(in.readNBytes(MAX_BYTES));
-    } catch (IOException none) {
+    } catch (IOException unreadableFile) {
       return "";
     }
   }

@@ -21,21 +21,21 @@ import vaultsnapshot.core.text.Amounts;
  */
 public final class ProgressLine implements ProgressListener, AutoCloseable {
   private static final Duration TERMINAL_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration FILE_INTERVAL = Duration.ofSeconds(30);
+  private static final Duration NON_TERMINAL_INTERVAL = Duration.ofSeconds(30);
 
   private final CommandContext context;
   private final PrintStream err;
-  private final boolean terminal;
+  private final boolean isTerminal;
   private final InstantSource clock;
 
   private Instant stageStart = Instant.EPOCH;
   private Instant lastPrint = Instant.EPOCH;
-  private boolean visible;
+  private boolean isVisible;
 
   public ProgressLine(CommandContext context) {
     this.context = context;
     this.err = context.err();
-    this.terminal = context.isInteractive();
+    this.isTerminal = context.isInteractive();
     this.clock = context.clock();
   }
 
@@ -54,28 +54,28 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
   }
 
   /** Shows how many entries are done. */
-  public synchronized void count(String stage, int done, Optional<Integer> total) {
+  public synchronized void showEntryCount(String stage, int doneCount, Optional<Integer> total) {
     if (isDue(clock.instant())) {
       print(
           stage
               + ": "
-              + (total.isPresent() ? done + " of " : "")
-              + Amounts.count(total.orElse(done), "entry"));
+              + (total.isPresent() ? doneCount + " of " : "")
+              + Amounts.count(total.orElse(doneCount), "entry"));
     }
   }
 
   private boolean isDue(Instant now) {
-    Duration interval = terminal ? TERMINAL_INTERVAL : FILE_INTERVAL;
+    Duration interval = isTerminal ? TERMINAL_INTERVAL : NON_TERMINAL_INTERVAL;
     boolean due = Duration.between(lastPrint, now).compareTo(interval) >= 0;
     lastPrint = due ? now : lastPrint;
     return due;
   }
 
   private void print(String line) {
-    if (terminal) {
+    if (isTerminal) {
       err.writeBytes(StatusLine.CLEAR_LINE);
       err.print(line);
-      visible = true;
+      isVisible = true;
     } else {
       err.println(line);
     }
@@ -83,7 +83,7 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
   }
 
   /** Wraps a stream so that reading it shows the progress. Closing the result closes {@code in}. */
-  public InputStream follow(InputStream in, String stage, long sizeBytes) {
+  public InputStream trackReads(InputStream in, String stage, long sizeBytes) {
     return new FilterInputStream(new ProgressInputStream(in, forStage(stage, sizeBytes))) {
       @Override
       public void close() throws IOException {
@@ -100,10 +100,10 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
 
   /** Erases the progress line from the terminal. */
   public synchronized void clear() {
-    if (visible) {
+    if (isVisible) {
       err.writeBytes(StatusLine.CLEAR_LINE);
       err.flush();
-      visible = false;
+      isVisible = false;
     }
   }
 
@@ -135,12 +135,12 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
     }
     long size = sizeBytes.get();
     long percent = size == 0 ? 100 : bytes * 100 / size;
-    String left = format(Math.round(Math.max(0, size - bytes) / Math.max(rate, 1)));
+    String timeLeft = formatSeconds(Math.round(Math.max(0, size - bytes) / Math.max(rate, 1)));
     return "%s of %s (%s %%), %s, %s left"
-        .formatted(Amounts.size(bytes), Amounts.size(size), percent, speed, left);
+        .formatted(Amounts.size(bytes), Amounts.size(size), percent, speed, timeLeft);
   }
 
-  private static String format(long seconds) {
+  private static String formatSeconds(long seconds) {
     return seconds < 60 ? seconds + " s" : seconds / 60 + " min " + seconds % 60 + " s";
   }
 }

@@ -35,12 +35,12 @@ public enum Trait {
 
   /** Returns whether a command's class or method has this trait in its {@link Traits}. */
   public boolean isDeclaredBy(CommandSpec command) {
-    Traits declared =
+    Traits declaredTraits =
         switch (command.userObject()) {
           case null -> null;
           case Method method -> method.getAnnotation(Traits.class);
           case Object instance -> instance.getClass().getAnnotation(Traits.class);
         };
-    return declared != null && List.of(declared.value()).contains(this);
+    return declaredTraits != null && List.of(declaredTraits.value()).contains(this);
   }
 }

@@ -26,7 +26,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
       "Never pass a secret as an argument: other users can see it in the process list, and your shell saves it.";
 
   /** Maps other tools' command and option names to ours, for "Did you mean" suggestions. */
-  private static final Map<String, String> OTHER_NAMES =
+  private static final Map<String, String> OUR_NAME_BY_FOREIGN_NAME =
       Map.of(
           "ls", "list",
           "save", "backup",
@@ -40,8 +40,8 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
 
   public String message() {
     return failure instanceof UnmatchedArgumentException unmatched
-        ? describeUnknown(unmatched.getUnmatched().getFirst())
-        : withoutValues();
+        ? describeUnknownArgument(unmatched.getUnmatched().getFirst())
+        : messageWithoutValue();
   }
 
   /**
@@ -59,37 +59,37 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
     return failure.getCommandLine().getCommandSpec();
   }
 
-  private String describeUnknown(String argument) {
+  private String describeUnknownArgument(String argument) {
     if (argument.startsWith("-")) {
-      return describeOption(argument);
+      return describeUnknownOption(argument);
     }
     if (argument.startsWith("s3://") && optionNames().contains("--history")) {
       return "%s is unexpected. To read the snapshots under an S3 prefix, put --history before it."
-          .formatted(position(argument));
+          .formatted(describePosition(argument));
     }
     if (commandNames().isEmpty()) {
       return ("%s is unexpected: too many arguments for '%s'. It isn't shown, because it may"
               + " be a secret. %s")
-          .formatted(position(argument), command().name(), SECRET_ARGUMENT_WARNING);
+          .formatted(describePosition(argument), command().name(), SECRET_ARGUMENT_WARNING);
     }
     if (!SHORT_WORD.matcher(argument).matches()) {
       return "%s isn't a command. It isn't shown, because it may be a secret. %s"
-          .formatted(position(argument), SECRET_ARGUMENT_WARNING);
+          .formatted(describePosition(argument), SECRET_ARGUMENT_WARNING);
     }
-    return "Unknown command '%s'.%s".formatted(argument, suggest(argument, commandNames()));
+    return "Unknown command '%s'.%s".formatted(argument, didYouMeanHint(argument, commandNames()));
   }
 
-  private String describeOption(String argument) {
+  private String describeUnknownOption(String argument) {
     String name = argument.replaceFirst("(?s)=.*", "");
     String word = name.replaceFirst("^--?", "");
     // Look for a similar option with two dashes, because users of Vault's CLI often type only one.
-    String suggestion = hintFor(word).orElseGet(() -> suggest("--" + word, optionNames()));
+    String suggestion = hintFor(word).orElseGet(() -> didYouMeanHint("--" + word, optionNames()));
     // Don't print an option with one dash unless it resembles a known option. It could be a single
     // letter followed by a value, as in -pSECRET.
     boolean mayHaveValue = !name.startsWith("--") && word.length() > 1 && suggestion.isEmpty();
     if (mayHaveValue || !SHORT_WORD.matcher(word).matches()) {
       return "%s is an unknown option. It isn't shown, because it may contain a secret. %s"
-          .formatted(position(argument), SECRET_ARGUMENT_WARNING);
+          .formatted(describePosition(argument), SECRET_ARGUMENT_WARNING);
     }
     if (word.matches(".*(token|password|secret|key)") && suggestion.isEmpty()) {
       suggestion =
@@ -137,7 +137,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
    * Names an argument by its position, as in "Argument 3". If the argument appears several times,
    * the last occurrence is taken to be the unexpected one.
    */
-  private String position(String argument) {
+  private String describePosition(String argument) {
     int index = arguments.lastIndexOf(argument);
     return index < 0 ? "An argument" : "Argument " + (index + 1);
   }
@@ -156,64 +156,67 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
         .toList();
   }
 
-  private static String suggest(String typed, List<String> names) {
-    String other = OTHER_NAMES.getOrDefault(typed, "");
-    Optional<String> meant =
-        names.contains(other) && !names.contains(typed)
-            ? Optional.of(other)
+  private static String didYouMeanHint(String typedName, List<String> names) {
+    String ourName = OUR_NAME_BY_FOREIGN_NAME.getOrDefault(typedName, "");
+    Optional<String> intendedName =
+        names.contains(ourName) && !names.contains(typedName)
+            ? Optional.of(ourName)
             : names.stream()
-                .filter(name -> isSimilar(typed, name))
-                .min(Comparator.comparingInt(name -> typingErrors(typed, name)));
-    return meant.map(" Did you mean %s?"::formatted).orElse("");
+                .filter(name -> isSimilar(typedName, name))
+                .min(Comparator.comparingInt(name -> editDistance(typedName, name)));
+    return intendedName.map(" Did you mean %s?"::formatted).orElse("");
   }
 
-  private static boolean isSimilar(String typed, String name) {
-    int letters = typed.replace("-", "").length();
-    return typingErrors(typed, name) <= (letters > 5 ? 2 : 1)
-        || (letters >= 3 && name.startsWith(typed));
+  private static boolean isSimilar(String typedName, String name) {
+    int letterCount = typedName.replace("-", "").length();
+    return editDistance(typedName, name) <= (letterCount > 5 ? 2 : 1)
+        || (letterCount >= 3 && name.startsWith(typedName));
   }
 
   /**
    * Returns the edit distance between two words: the number of letters that are added, missing,
    * replaced, or swapped with their neighbor.
    */
-  private static int typingErrors(String typed, String name) {
-    int[][] errors = new int[typed.length() + 1][name.length() + 1];
-    for (int i = 0; i <= typed.length(); i++) {
+  private static int editDistance(String typedName, String name) {
+    int[][] distances = new int[typedName.length() + 1][name.length() + 1];
+    for (int i = 0; i <= typedName.length(); i++) {
       for (int j = 0; j <= name.length(); j++) {
         if (i == 0 || j == 0) {
-          errors[i][j] = i + j;
+          distances[i][j] = i + j;
           continue;
         }
-        int replaced = errors[i - 1][j - 1] + (typed.charAt(i - 1) == name.charAt(j - 1) ? 0 : 1);
-        errors[i][j] = Math.min(replaced, Math.min(errors[i - 1][j], errors[i][j - 1]) + 1);
+        int replacementCost =
+            distances[i - 1][j - 1] + (typedName.charAt(i - 1) == name.charAt(j - 1) ? 0 : 1);
+        distances[i][j] =
+            Math.min(replacementCost, Math.min(distances[i - 1][j], distances[i][j - 1]) + 1);
         if (i > 1
             && j > 1
-            && typed.charAt(i - 1) == name.charAt(j - 2)
-            && typed.charAt(i - 2) == name.charAt(j - 1)) {
-          errors[i][j] = Math.min(errors[i][j], errors[i - 2][j - 2] + 1);
+            && typedName.charAt(i - 1) == name.charAt(j - 2)
+            && typedName.charAt(i - 2) == name.charAt(j - 1)) {
+          distances[i][j] = Math.min(distances[i][j], distances[i - 2][j - 2] + 1);
         }
       }
     }
-    return errors[typed.length()][name.length()];
+    return distances[typedName.length()][name.length()];
   }
 
   /**
    * Returns the error message with the invalid value removed, because the value could be a secret.
    */
-  private String withoutValues() {
+  private String messageWithoutValue() {
     String message =
         Optional.ofNullable(failure.getMessage())
             .orElse("Invalid arguments.")
             .replaceFirst("positional parameter at index \\S+ \\((\\w+)\\)", "$1");
     String value = Optional.ofNullable(failure.getValue()).orElse("");
-    ArgSpec place = failure.getArgSpec();
-    if (place != null && failure.getValue() != null) {
-      String name = place instanceof OptionSpec option ? option.longestName() : place.paramLabel();
-      Class<?> type = place.auxiliaryTypes()[0];
+    ArgSpec argSpec = failure.getArgSpec();
+    if (argSpec != null && failure.getValue() != null) {
+      String name =
+          argSpec instanceof OptionSpec option ? option.longestName() : argSpec.paramLabel();
+      Class<?> type = argSpec.auxiliaryTypes()[0];
       if (type.isEnum()) {
         return "%s must be one of: %s."
-            .formatted(name, String.join(", ", place.completionCandidates()));
+            .formatted(name, String.join(", ", argSpec.completionCandidates()));
       }
       if (type == int.class || type == Long.class) {
         return name + (value.matches("\\d+") ? " is too large." : " must be a whole number.");

@@ -29,11 +29,11 @@ public final class HelpCommand implements Callable<Integer> {
   public Integer call() {
     CommandLine command = specification.root().commandLine();
     for (String word : words) {
-      CommandLine next = command.getSubcommands().get(word);
-      if (next == null) {
+      CommandLine subcommand = command.getSubcommands().get(word);
+      if (subcommand == null) {
         throw new UnmatchedArgumentException(command, List.of(word));
       }
-      command = next;
+      command = subcommand;
     }
     command.usage(command.getOut());
     return ExitCode.SUCCESS;

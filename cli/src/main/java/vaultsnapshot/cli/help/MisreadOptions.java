@@ -27,8 +27,8 @@ public record MisreadOptions(TypedLine line, CommandContext context) {
   private static final String EMPTY_DRY_RUN = "--dry-run=";
 
   /** Returns the message that refuses the line, if it has such an option. */
-  public Optional<String> find() {
-    for (int index : line.positionals()) {
+  public Optional<String> findErrorMessage() {
+    for (int index : line.positionalIndexes()) {
       if (index < line.endOfOptions() && isDisguised(line.word(index))) {
         return Optional.of(describeDisguised(index));
       }
@@ -37,21 +37,21 @@ public record MisreadOptions(TypedLine line, CommandContext context) {
       if (line.word(index).equals(EMPTY_DRY_RUN) && line.belongsTo(index, "--dry-run")) {
         return Optional.of(
             "'--dry-run=' has an empty value, perhaps from an unset variable. Specify true or false."
-                + line.asDryRun().suggest("For a dry run, run:", context));
+                + line.asDryRun().suggestionText("For a dry run, run:", context));
       }
     }
     return Optional.empty();
   }
 
   private static boolean isDisguised(String word) {
-    return DISGUISED_OPTION.matcher(word).matches() && SnapshotFile.find(word).isEmpty();
+    return DISGUISED_OPTION.matcher(word).matches() && SnapshotFile.findPath(word).isEmpty();
   }
 
   private String describeDisguised(int index) {
-    String start =
+    String leadingCharacter =
         line.word(index).matches("(?s)[\\p{Pd}\\u2212].*") ? "a typographic dash" : "a space";
     return "%s starts with %s, so it isn't an option. Type it again with plain hyphens."
-            .formatted(line.quote(index), start)
+            .formatted(line.quotedWord(index), leadingCharacter)
         + suggestOption(index, DISGUISED_OPTION).orElse("");
   }
 
@@ -59,8 +59,8 @@ public record MisreadOptions(TypedLine line, CommandContext context) {
    * Returns the message that refuses a line which only seems to ask for the help or the version,
    * such as {@code verify -history DIRECTORY}.
    */
-  public Optional<String> findAccidentalHelp() {
-    for (int index : line.positionals()) {
+  public Optional<String> findAccidentalHelpMessage() {
+    for (int index : line.positionalIndexes()) {
       Matcher word = LETTERS_AFTER_HELP.matcher(line.word(index));
       if (index < line.endOfOptions() && word.matches()) {
         // Other letters aren't shown, because they can be a value, as in -hSECRET.
@@ -78,18 +78,18 @@ public record MisreadOptions(TypedLine line, CommandContext context) {
   }
 
   /** Suggests the line with the option that a word spells, if the command has that option. */
-  private Optional<String> suggestOption(int index, Pattern form) {
-    Matcher word = form.matcher(line.word(index));
+  private Optional<String> suggestOption(int index, Pattern optionPattern) {
+    Matcher word = optionPattern.matcher(line.word(index));
     if (!word.matches()) {
       return Optional.empty();
     }
     String name = word.group("name");
     String value =
         Optional.ofNullable(word.group("value")).filter(text -> text.startsWith("=")).orElse("");
-    boolean isWhole = word.group("value") == null || !value.isEmpty();
+    boolean hasNoTrailingText = word.group("value") == null || !value.isEmpty();
     String option = (name.length() == 1 ? "-" : "--") + name;
     return line.option(option)
-        .filter(_ -> isWhole)
-        .map(_ -> line.replace(index, index, option + value).suggestAsMeant(context));
+        .filter(_ -> hasNoTrailingText)
+        .map(_ -> line.replace(index, index, option + value).probablyMeantAdvice(context));
   }
 }

@@ -34,24 +34,24 @@ public final class Overview {
   /** Sets the help's layout for all commands, and the grouped command list for the root command. */
   public static void addTo(CommandLine root, Layout layout) {
     root.setUsageHelpWidth(layout.isPlain() ? WIDTH : Math.clamp(layout.width(), MIN_WIDTH, WIDTH));
-    style(root);
+    applyHelpStyle(root);
     root.getCommandSpec().usageMessage().descriptionHeading("").commandListHeading("%n");
     root.getHelpSectionMap()
-        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> layout.wrap(list(root)));
+        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> layout.wrap(formatCommandList(root)));
   }
 
   /**
    * Returns a stub of a command with only its name and one-line description. That is all the
    * top-level help needs, and avoids the cost of reading the command's options by reflection.
    */
-  public static CommandSpec headerOf(Object command) {
+  public static CommandSpec stubOf(Object command) {
     Command annotation = command.getClass().getAnnotation(Command.class);
     CommandSpec header = CommandSpec.create().name(annotation.name());
     header.usageMessage().header(annotation.header());
     return header;
   }
 
-  private static void style(CommandLine command) {
+  private static void applyHelpStyle(CommandLine command) {
     CommandSpec specification = command.getCommandSpec();
     // Set the version on every subcommand, or its --version option would print nothing.
     specification.version("vault-snapshot " + Version.NUMBER);
@@ -62,10 +62,10 @@ public final class Overview {
         .commandListHeading("%nCommands:%n")
         .footerHeading("%nExamples:%n")
         .longOptionsMaxWidth(24);
-    command.getSubcommands().values().forEach(Overview::style);
+    command.getSubcommands().values().forEach(Overview::applyHelpStyle);
   }
 
-  private static String list(CommandLine root) {
+  private static String formatCommandList(CommandLine root) {
     List<String> groups = new ArrayList<>();
     for (Group group : GROUPS) {
       StringBuilder text = new StringBuilder(group.purpose() + ":\n");

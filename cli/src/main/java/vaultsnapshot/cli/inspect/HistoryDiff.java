@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.inspect.DiffTexts.Interval;
+import vaultsnapshot.cli.inspect.DiffPrinter.Interval;
 import vaultsnapshot.cli.selection.SnapshotDownloads;
 import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
@@ -26,17 +26,17 @@ record HistoryDiff(CommandContext context, SnapshotHistory history, SnapshotComp
   /**
    * The snapshots of a period.
    *
-   * @param unreadable those that can't be downloaded, such as archived ones
+   * @param unreadableEntries those that can't be downloaded, such as archived ones
    */
-  record Series(List<Entry> newestFirst, List<Entry> unreadable) {}
+  record Series(List<Entry> readableNewestFirst, List<Entry> unreadableEntries) {}
 
   /**
    * The changes in a series.
    *
    * @param intervals one for each pair of neighbors, oldest first
-   * @param skipped the unreadable snapshots, and then the damaged ones
+   * @param skippedEntries the unreadable snapshots, and then the damaged ones
    */
-  record Result(List<Interval> intervals, List<Entry> skipped, boolean foundDamage) {
+  record Result(List<Interval> intervals, List<Entry> skippedEntries, boolean foundDamage) {
     boolean hasNoChanges() {
       return intervals.stream().allMatch(interval -> interval.diff().items().isEmpty());
     }
@@ -48,8 +48,8 @@ record HistoryDiff(CommandContext context, SnapshotHistory history, SnapshotComp
       throw new ExplainedException(history.noSnapshotMessage(context));
     }
     history.requireOneCluster(0);
-    List<Entry> readable = new ArrayList<>();
-    List<Entry> unreadable = new ArrayList<>();
+    List<Entry> readableEntries = new ArrayList<>();
+    List<Entry> unreadableEntries = new ArrayList<>();
     for (int position = 0; history.get(position).isPresent(); position++) {
       Entry entry = history.get(position).orElseThrow();
       // Skip pre-restore backups, as every selection of snapshots by time does.
@@ -58,18 +58,18 @@ record HistoryDiff(CommandContext context, SnapshotHistory history, SnapshotComp
       }
       Optional<String> reason = history.whyNotReadable(entry);
       if (reason.isPresent()) {
-        unreadable.add(entry);
+        unreadableEntries.add(entry);
         context.inform(
             "Skipped %s, so changes may be missing. %s".formatted(entry.name(), reason.get()));
       } else {
-        readable.add(entry);
+        readableEntries.add(entry);
       }
       boolean isBaseline = entry.time().isBefore(start) && !history.isIgnorable(entry);
       if (isBaseline) {
         break;
       }
     }
-    if (readable.size() < 2) {
+    if (readableEntries.size() < 2) {
       throw new ExplainedException(
           "There are fewer than two snapshots to compare since %s. Use an earlier time, or compare with the running cluster: %s%s"
               .formatted(
@@ -77,43 +77,44 @@ record HistoryDiff(CommandContext context, SnapshotHistory history, SnapshotComp
                   CommandRenderer.of(context).inline("diff", "newest"),
                   history.describeIgnoredSnapshots(context).map("\n"::concat).orElse("")));
     }
-    return new Series(readable, unreadable);
+    return new Series(readableEntries, unreadableEntries);
   }
 
   /** Compares each snapshot with the next newer one that isn't damaged. */
   Result compare(Series series) throws IOException, InterruptedException {
-    List<Entry> entries = series.newestFirst();
-    context.inform(TextKind.PROGRESS, DiffTexts.downloadMessage(entries));
+    List<Entry> entries = series.readableNewestFirst();
+    context.inform(TextKind.PROGRESS, DiffPrinter.downloadMessage(entries));
     List<Interval> intervals = new ArrayList<>();
-    List<Entry> damaged = new ArrayList<>();
+    List<Entry> damagedEntries = new ArrayList<>();
     // At most two snapshots are open, the newer one first, because each takes disk space.
-    Deque<SnapshotWithFile> open = new ArrayDeque<>();
+    Deque<SnapshotWithFile> openSnapshots = new ArrayDeque<>();
     try (SnapshotDownloads downloads = new SnapshotDownloads(context, history, entries)) {
       for (int i = 0; i < entries.size(); i++) {
         Entry entry = entries.get(i);
         context.showStep("Reading snapshot %d of %d.".formatted(i + 1, entries.size()));
         try {
           TemporarySnapshot file = downloads.fetch(entry);
-          open.addLast(
-              open.isEmpty()
+          openSnapshots.addLast(
+              openSnapshots.isEmpty()
                   ? comparer.openNewest(file)
-                  : comparer.openPreceding(file, open.getFirst().snapshot()));
+                  : comparer.openPreceding(file, openSnapshots.getFirst().snapshot()));
         } catch (DamagedArchiveException damage) {
           context.inform("Skipped %s. %s".formatted(entry.name(), damage.getMessage()));
-          damaged.add(entry);
+          damagedEntries.add(entry);
         }
-        if (open.size() == 2) {
-          try (SnapshotWithFile newer = open.removeFirst()) {
-            intervals.addFirst(comparer.compareNeighbors(open.getFirst(), newer));
+        if (openSnapshots.size() == 2) {
+          try (SnapshotWithFile newerSnapshot = openSnapshots.removeFirst()) {
+            intervals.addFirst(comparer.compareNeighbors(openSnapshots.getFirst(), newerSnapshot));
           }
         }
       }
     } finally {
-      for (SnapshotWithFile snapshot : open) {
+      for (SnapshotWithFile snapshot : openSnapshots) {
         snapshot.close();
       }
     }
-    List<Entry> skipped = Stream.concat(series.unreadable().stream(), damaged.stream()).toList();
-    return new Result(intervals, skipped, !damaged.isEmpty());
+    List<Entry> skippedEntries =
+        Stream.concat(series.unreadableEntries().stream(), damagedEntries.stream()).toList();
+    return new Result(intervals, skippedEntries, !damagedEntries.isEmpty());
   }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Function;
-import vaultsnapshot.cli.inspect.DiffTexts.Interval;
+import vaultsnapshot.cli.inspect.DiffPrinter.Interval;
 import vaultsnapshot.cli.plan.text.IntervalSummary;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.TextTable;
@@ -18,10 +18,10 @@ import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 final class HistoryTable {
   private static final int TIMES_WIDTH = 2 * "2026-12-24T09:23:00Z  ".length();
 
-  private final TextTable table = new TextTable().row("FROM", "UNTIL", "CHANGES");
+  private final TextTable table = new TextTable().addRow("FROM", "UNTIL", "CHANGES");
   private final Layout layout;
-  private int shown;
-  private int hidden;
+  private int shownCount;
+  private int hiddenCount;
 
   private HistoryTable(Layout layout) {
     this.layout = layout;
@@ -31,55 +31,68 @@ final class HistoryTable {
    * Renders the table.
    *
    * @param intervals the compared pairs of snapshots, oldest first
-   * @param unreadable the times of the snapshots that were skipped because they couldn't be read
+   * @param unreadableTimes the times of the snapshots that were skipped because they couldn't be
+   *     read
    * @param details a function that returns the text to print after an interval's changes
    */
-  static String text(
+  static String render(
       Layout layout,
       List<Interval> intervals,
-      List<Instant> unreadable,
+      List<Instant> unreadableTimes,
       Function<SnapshotDiff, String> details) {
-    HistoryTable history = new HistoryTable(layout);
+    HistoryTable historyTable = new HistoryTable(layout);
     if (intervals.isEmpty()) {
       return "No two snapshots could be compared.";
     }
-    NavigableSet<Instant> gaps = new TreeSet<>(unreadable);
-    Instant start = intervals.getFirst().since();
-    Instant end = intervals.getLast().until();
-    if (!gaps.headSet(start).isEmpty()) {
-      history.add(
-          gaps.first(), start, IntervalSummary.ofUnreadable(gaps.headSet(start).size()), "");
+    NavigableSet<Instant> skippedTimes = new TreeSet<>(unreadableTimes);
+    Instant start = intervals.getFirst().fromTime();
+    Instant end = intervals.getLast().toTime();
+    if (!skippedTimes.headSet(start).isEmpty()) {
+      historyTable.addOrHideInterval(
+          skippedTimes.first(),
+          start,
+          IntervalSummary.ofUnreadable(skippedTimes.headSet(start).size()),
+          "");
     }
     for (Interval interval : intervals) {
-      long skipped =
-          gaps.tailSet(interval.since()).stream().takeWhile(interval.until()::isAfter).count();
-      history.add(
-          interval.since(),
-          interval.until(),
-          IntervalSummary.of(interval.diff(), (int) skipped),
+      long skippedCount =
+          skippedTimes.tailSet(interval.fromTime()).stream()
+              .takeWhile(interval.toTime()::isAfter)
+              .count();
+      historyTable.addOrHideInterval(
+          interval.fromTime(),
+          interval.toTime(),
+          IntervalSummary.of(interval.diff(), (int) skippedCount),
           details.apply(interval.diff()));
     }
-    if (!gaps.tailSet(end).isEmpty()) {
-      history.add(end, gaps.last(), IntervalSummary.ofUnreadable(gaps.tailSet(end).size()), "");
+    if (!skippedTimes.tailSet(end).isEmpty()) {
+      historyTable.addOrHideInterval(
+          end,
+          skippedTimes.last(),
+          IntervalSummary.ofUnreadable(skippedTimes.tailSet(end).size()),
+          "");
     }
-    return history.text();
+    return historyTable.text();
   }
 
-  private void add(Instant from, Instant until, IntervalSummary summary, String details) {
-    if (summary.isEmpty()) {
-      hidden++;
+  private void addOrHideInterval(
+      Instant from, Instant until, IntervalSummary summary, String details) {
+    if (summary.isCertainlyUnchanged()) {
+      hiddenCount++;
     } else {
-      shown++;
+      shownCount++;
       List<String> lines = summary.lines(layout, TIMES_WIDTH);
-      table.row(from.toString(), until.toString(), lines.getFirst() + "  " + details);
-      lines.stream().skip(1).forEach(line -> table.row("", "", line));
+      table.addRow(from.toString(), until.toString(), lines.getFirst() + "  " + details);
+      lines.stream().skip(1).forEach(line -> table.addRow("", "", line));
     }
   }
 
   private String text() {
-    return ((shown == 0 ? "" : table.text())
+    return ((shownCount == 0 ? "" : table.text())
             + "\n"
-            + (hidden == 0 ? "" : IntervalSummary.describeHiddenIntervals(hidden, shown > 0)))
+            + (hiddenCount == 0
+                ? ""
+                : IntervalSummary.describeHiddenIntervals(hiddenCount, shownCount > 0)))
         .strip();
   }
 }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
-import vaultsnapshot.cli.context.SecretPath;
+import vaultsnapshot.cli.context.SecretPathConverter;
 import vaultsnapshot.cli.context.Trait;
 import vaultsnapshot.cli.context.Traits;
 import vaultsnapshot.cli.options.SnapshotReadOptions;
@@ -28,7 +28,7 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.MissingFromSnapshotException;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
-import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.paths.PathCorrections;
 
@@ -43,7 +43,7 @@ import vaultsnapshot.recovery.snapshot.paths.PathCorrections;
         "You need the unseal keys that were valid when the snapshot was taken. See docs/recover/open.md.",
     synopsisSubcommandLabel = "COMMAND")
 public record KvCommand(CommandContext context) {
-  private static final Gson JSON =
+  private static final Gson GSON =
       new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().serializeNulls().create();
 
   @Traits({Trait.CHANGES_NO_CLUSTER, Trait.READS_VAULT_VARIABLES, Trait.READS_HISTORY})
@@ -65,68 +65,77 @@ public record KvCommand(CommandContext context) {
           String path,
       @Option(names = "--json", description = "Print JSON.") boolean json)
       throws IOException, InterruptedException {
-    snapshot.warnAboutFiles(context, List.of(path));
+    snapshot.warnIfSnapshotFiles(context, List.of(path));
     try (TemporarySnapshot file = snapshot.fetch(context);
-        OpenSnapshot opened = snapshot.open(context, file)) {
-      String folder = SecretPath.strip(path);
-      String prefix = opened.namespacePrefix(context.namespace(), folder + "/");
-      String start = SecretPath.strip((folder + "/").substring(prefix.length()));
+        OpenSnapshot openSnapshot = snapshot.open(context, file)) {
+      String strippedPath = SecretPathConverter.strip(path);
+      String namespacePrefix =
+          openSnapshot.leadingNamespacesOf(context.namespace(), strippedPath + "/");
+      String pathInNamespace =
+          SecretPathConverter.strip((strippedPath + "/").substring(namespacePrefix.length()));
       boolean isEmpty =
-          json ? listAsJson(opened, prefix, start) : listAsTable(opened, prefix, start);
-      noteOtherNamespaces(opened, prefix);
+          json
+              ? printJsonAndCheckEmpty(openSnapshot, namespacePrefix, pathInNamespace)
+              : printTableAndCheckEmpty(openSnapshot, namespacePrefix, pathInNamespace);
+      reportChildNamespaces(openSnapshot, namespacePrefix);
       if (isEmpty) {
         throw new ExplainedException(
             "The snapshot contains no secrets%s. To see all paths, run 'kv list' without a path, or choose another snapshot with --snapshot.%s"
                 .formatted(
-                    folder.isEmpty() ? "" : " at " + folder, snapshot.otherToolsHint(context)));
+                    strippedPath.isEmpty() ? "" : " at " + strippedPath,
+                    snapshot.otherToolsHint(context)));
       }
     }
     return ExitCode.SUCCESS;
   }
 
   /** Prints the secrets as a table, and returns true if there were none. */
-  private boolean listAsTable(OpenSnapshot opened, String prefix, String start)
+  private boolean printTableAndCheckEmpty(
+      OpenSnapshot openSnapshot, String namespacePrefix, String pathInNamespace)
       throws IOException, InterruptedException {
-    KvListing listing = new KvListing(context, prefix);
+    KvListing listing = new KvListing(context, namespacePrefix);
     try {
-      secrets(opened, prefix).list(start, listing::add);
+      secrets(openSnapshot, namespacePrefix).list(pathInNamespace, listing::add);
     } finally {
       listing.finish();
     }
     return listing.isEmpty();
   }
 
-  private boolean listAsJson(OpenSnapshot opened, String prefix, String start)
+  private boolean printJsonAndCheckEmpty(
+      OpenSnapshot openSnapshot, String namespacePrefix, String pathInNamespace)
       throws IOException, InterruptedException {
-    KvJsonListing listing = new KvJsonListing(context, prefix);
-    secrets(opened, prefix).list(start, listing::add);
+    KvJsonListing listing = new KvJsonListing(context, namespacePrefix);
+    secrets(openSnapshot, namespacePrefix).list(pathInNamespace, listing::add);
     listing.finish();
     return listing.isEmpty();
   }
 
   /**
    * Returns the KV secrets of one namespace, whose path is {@code VAULT_NAMESPACE} followed by
-   * {@code prefix}.
+   * {@code namespacePrefix}.
    */
-  private KvSecrets secrets(OpenSnapshot snapshot, String prefix) throws IOException {
-    return new KvSecrets(snapshot.namespace(SecretPath.strip(userNamespacePrefix() + prefix)));
+  private KvSecretReader secrets(OpenSnapshot snapshot, String namespacePrefix) throws IOException {
+    return new KvSecretReader(
+        snapshot.namespace(SecretPathConverter.strip(userNamespacePrefix() + namespacePrefix)));
   }
 
   private String userNamespacePrefix() {
     return FullPath.namespacePrefix(context.namespace());
   }
 
-  private void noteOtherNamespaces(OpenSnapshot snapshot, String prefix) throws IOException {
-    String listed = userNamespacePrefix() + prefix;
-    List<String> below =
-        snapshot.namespaces().stream()
-            .filter(path -> path.startsWith(listed) && !path.equals(listed))
+  private void reportChildNamespaces(OpenSnapshot snapshot, String namespacePrefix)
+      throws IOException {
+    String listedNamespace = userNamespacePrefix() + namespacePrefix;
+    List<String> childNamespaces =
+        snapshot.namespacePaths().stream()
+            .filter(path -> path.startsWith(listedNamespace) && !path.equals(listedNamespace))
             .map(path -> path.substring(userNamespacePrefix().length()))
             .toList();
-    if (!below.isEmpty()) {
+    if (!childNamespaces.isEmpty()) {
       context.inform(
           "To list secrets in another namespace, prefix the path with one of these: "
-              + Printable.escapeLine(String.join(", ", below)));
+              + Printable.escapeLine(String.join(", ", childNamespaces)));
     }
   }
 
@@ -143,7 +152,7 @@ public record KvCommand(CommandContext context) {
       @Mixin SnapshotReadOptions snapshot,
       @Parameters(
               paramLabel = "PATH",
-              converter = SecretPath.class,
+              converter = SecretPathConverter.class,
               description = "The secret, such as secret/app/db.")
           String path,
       @Option(
@@ -166,19 +175,23 @@ public record KvCommand(CommandContext context) {
       @Option(names = "--json", description = "The same as --format json.") boolean json)
       throws IOException, InterruptedException {
     try (TemporarySnapshot file = snapshot.fetch(context);
-        OpenSnapshot opened = snapshot.open(context, file)) {
-      String prefix = opened.namespacePrefix(context.namespace(), path);
-      if (path.equals(prefix)) {
+        OpenSnapshot openSnapshot = snapshot.open(context, file)) {
+      String namespacePrefix = openSnapshot.leadingNamespacesOf(context.namespace(), path);
+      if (path.equals(namespacePrefix)) {
         throw new ExplainedException(
             "%s is a namespace. To list its secrets, use 'kv list' instead of 'kv get'."
                 .formatted(Printable.escapeLine(path)));
       }
       KvSecret secret;
       try {
-        secret = read(secrets(opened, prefix), path.substring(prefix.length()), version);
+        secret =
+            read(
+                secrets(openSnapshot, namespacePrefix),
+                path.substring(namespacePrefix.length()),
+                version);
       } catch (MissingFromSnapshotException missing) {
         String message =
-            PathCorrections.advice(opened, context.namespace(), path)
+            PathCorrections.correctionAdvice(openSnapshot, context.namespace(), path)
                 .map(advice ->
                     "%s isn't in this snapshot. %s".formatted(Printable.escapeLine(path), advice))
                 .orElse(missing.getMessage());
@@ -204,7 +217,7 @@ public record KvCommand(CommandContext context) {
    * Reads the path as typed, and retries without surrounding whitespace if the snapshot has no such
    * secret.
    */
-  private static KvSecret read(KvSecrets secrets, String path, Optional<Long> version)
+  private static KvSecret read(KvSecretReader secrets, String path, Optional<Long> version)
       throws IOException, InterruptedException {
     try {
       return secrets.read(path.replaceFirst("/$", ""), version);
@@ -212,7 +225,7 @@ public record KvCommand(CommandContext context) {
       if (path.equals(path.strip())) {
         throw missing;
       }
-      return secrets.read(SecretPath.strip(path), version);
+      return secrets.read(SecretPathConverter.strip(path), version);
     }
   }
 
@@ -233,8 +246,9 @@ public record KvCommand(CommandContext context) {
     String value = text(secret.data().get(name)) + "\n";
     // Escape control characters only on a terminal, which would interpret them. Programs need the
     // exact value.
-    String shown = SafeOutput.isStdoutTerminal() ? Printable.escapeKeepingLineBreaks(value) : value;
-    context.out().writeBytes(shown.getBytes(StandardCharsets.UTF_8));
+    String printedValue =
+        SafeOutput.isStdoutTerminal() ? Printable.escapeKeepingLineBreaks(value) : value;
+    context.out().writeBytes(printedValue.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Prints the same JSON as Vault's API, without the fields that describe the request. */
@@ -243,12 +257,12 @@ public record KvCommand(CommandContext context) {
         secret.metadata().isPresent()
             ? new TreeMap<>(Map.of("data", secret.data(), "metadata", secret.metadata().get()))
             : secret.data();
-    context.printData(JSON.toJson(Map.of("data", data)));
+    context.printData(GSON.toJson(Map.of("data", data)));
   }
 
   private void printTable(String title, JsonObject values) {
-    TextTable table = new TextTable().row("Key", "Value").row("---", "-----");
-    values.keySet().stream().sorted().forEach(key -> table.row(key, text(values.get(key))));
+    TextTable table = new TextTable().addRow("Key", "Value").addRow("---", "-----");
+    values.keySet().stream().sorted().forEach(key -> table.addRow(key, text(values.get(key))));
     context.printData("====== " + title + " ======\n" + table.text() + "\n");
   }
 

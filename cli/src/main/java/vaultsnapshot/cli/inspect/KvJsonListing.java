@@ -11,22 +11,22 @@ import vaultsnapshot.recovery.snapshot.kv.ListedSecret;
  */
 final class KvJsonListing {
   private final CommandContext context;
-  private final String prefix;
+  private final String namespacePrefix;
   private boolean isEmpty = true;
 
   /**
    * Creates a listing that puts the namespace prefix, as the user typed it, before each secret's
    * path.
    */
-  KvJsonListing(CommandContext context, String prefix) {
+  KvJsonListing(CommandContext context, String namespacePrefix) {
     this.context = context;
-    this.prefix = prefix;
+    this.namespacePrefix = namespacePrefix;
   }
 
   void add(ListedSecret secret) {
     JsonObject row =
         Json.of(
-            "path", prefix + secret.path(),
+            "path", namespacePrefix + secret.path(),
             "version", secret.newest().map(ListedSecret.Version::number),
             "createdAt", secret.newest().map(ListedSecret.Version::createdTime),
             "deleted", secret.isDeleted());

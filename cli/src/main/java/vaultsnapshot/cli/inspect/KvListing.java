@@ -19,15 +19,15 @@ final class KvListing {
    */
   private static final int BATCH_SIZE = 10_000;
 
-  private static final int NAMED_DELETED = 10;
+  private static final int MAX_DELETED_PATHS_SHOWN = 10;
   private static final int VERSION_WIDTH = 7;
   private static final int TIME_WIDTH = 30;
 
   private final CommandContext context;
-  private final String prefix;
+  private final String namespacePrefix;
   private final List<Row> batch = new ArrayList<>();
-  private final List<String> firstDeleted = new ArrayList<>();
-  private long deleted;
+  private final List<String> deletedPathsToShow = new ArrayList<>();
+  private long deletedCount;
   private boolean isEmpty = true;
 
   /**
@@ -40,28 +40,29 @@ final class KvListing {
    * Creates a listing that puts the namespace prefix, as the user typed it, before each secret's
    * path.
    */
-  KvListing(CommandContext context, String prefix) {
+  KvListing(CommandContext context, String namespacePrefix) {
     this.context = context;
-    this.prefix = prefix;
+    this.namespacePrefix = namespacePrefix;
   }
 
   void add(ListedSecret secret) {
     if (isEmpty) {
-      context.out().print(line("VERSION", "CREATED", "PATH"));
+      context.out().print(formatRow("VERSION", "CREATED", "PATH"));
       isEmpty = false;
     }
-    String path = Printable.escapeLine(prefix + secret.path());
+    String path = Printable.escapeLine(namespacePrefix + secret.path());
     String text =
         secret
             .newest()
-            .map(newest -> line(Long.toString(newest.number()), newest.createdTime(), path))
-            .orElseGet(() -> line("-", "-", path));
+            .map(newestVersion ->
+                formatRow(Long.toString(newestVersion.number()), newestVersion.createdTime(), path))
+            .orElseGet(() -> formatRow("-", "-", path));
     batch.add(new Row(secret.path(), text));
     if (batch.size() == BATCH_SIZE) {
       printBatch();
     }
-    if (secret.isDeleted() && ++deleted <= NAMED_DELETED) {
-      firstDeleted.add(path);
+    if (secret.isDeleted() && ++deletedCount <= MAX_DELETED_PATHS_SHOWN) {
+      deletedPathsToShow.add(path);
     }
   }
 
@@ -69,15 +70,20 @@ final class KvListing {
    * Formats one row. It uses concatenation, because a format string would be parsed again for every
    * secret.
    */
-  private static String line(String version, String time, String path) {
-    return version + blanks(VERSION_WIDTH, version) + time + blanks(TIME_WIDTH, time) + path + "\n";
+  private static String formatRow(String version, String time, String path) {
+    return version
+        + padding(VERSION_WIDTH, version)
+        + time
+        + padding(TIME_WIDTH, time)
+        + path
+        + "\n";
   }
 
   /**
    * Returns the spaces that pad {@code text} to the column's width, plus two that separate the
    * columns.
    */
-  private static String blanks(int width, String text) {
+  private static String padding(int width, String text) {
     return " ".repeat(Math.max(0, width - text.length()) + 2);
   }
 
@@ -95,13 +101,13 @@ final class KvListing {
    */
   void finish() {
     printBatch();
-    if (deleted > 0) {
-      firstDeleted.sort(null);
+    if (deletedCount > 0) {
+      deletedPathsToShow.sort(null);
       context.inform(
           "In this snapshot, the newest version of these secrets is deleted, destroyed or missing: "
-              + String.join(", ", firstDeleted)
-              + (deleted > NAMED_DELETED
-                  ? " (and %d more)".formatted(deleted - NAMED_DELETED)
+              + String.join(", ", deletedPathsToShow)
+              + (deletedCount > MAX_DELETED_PATHS_SHOWN
+                  ? " (and %d more)".formatted(deletedCount - MAX_DELETED_PATHS_SHOWN)
                   : ""));
     }
   }

@@ -57,7 +57,7 @@ import vaultsnapshot.recovery.snapshot.origin.SnapshotOrigin;
 public final class OpenCommand implements Callable<Integer> {
 
   /** How long the child process gets to exit after Ctrl-C, before it is killed. */
-  private static final int COMMAND_TIMEOUT_SECONDS = 5;
+  private static final int EXIT_GRACE_SECONDS = 5;
 
   private static final Duration MAX_AGE_OF_NEWEST = Duration.ofDays(7);
 
@@ -69,7 +69,7 @@ public final class OpenCommand implements Callable<Integer> {
       paramLabel = "SNAPSHOT -- COMMAND",
       hideParamSyntax = true,
       description = {
-        SnapshotSelector.DESCRIPTION,
+        SnapshotSelector.ARGUMENT_HELP,
         "COMMAND runs with the temporary server's address and token in its environment,"
             + " and its exit code is passed through. Without a command, the server runs until"
             + " you press Ctrl-C."
@@ -79,7 +79,7 @@ public final class OpenCommand implements Callable<Integer> {
   @Option(names = "--snapshot", paramLabel = "SNAPSHOT", description = "The same as SNAPSHOT.")
   private Optional<String> option = Optional.empty();
 
-  private String argument = "";
+  private String snapshotArgument = "";
   private List<String> command = List.of();
 
   @Option(
@@ -98,31 +98,31 @@ public final class OpenCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    splitWords();
+    splitSnapshotAndCommand();
     if (record) {
-      RestoreTestRecorder test = RestoreTestRecorder.forSnapshot(context, argument);
-      return test.run(() -> openAndRun(Optional.of(test)), this::report);
+      RestoreTestRecorder testRecorder = RestoreTestRecorder.forSnapshot(context, snapshotArgument);
+      return testRecorder.run(() -> openAndRun(Optional.of(testRecorder)), this::reportFailure);
     }
     return openAndRun(Optional.empty());
   }
 
   /** Prints a failure as if the command had thrown it, and returns its exit code. */
-  private int report(Exception failure) {
+  private int reportFailure(Exception failure) {
     CommandLine commandLine = specification.commandLine();
     try {
       return commandLine
           .getExecutionExceptionHandler()
           .handleExecutionException(failure, commandLine, commandLine.getParseResult());
-    } catch (Exception unreported) { // Picocli declares it, but our handler throws nothing.
-      throw new IllegalStateException(unreported);
+    } catch (Exception handlerFailure) { // Picocli declares it, but our handler throws nothing.
+      throw new IllegalStateException(handlerFailure);
     }
   }
 
-  private int openAndRun(Optional<RestoreTestRecorder> test)
+  private int openAndRun(Optional<RestoreTestRecorder> testRecorder)
       throws IOException, InterruptedException {
-    requireProgram();
-    try (TemporaryServer server = open(test)) {
-      return command.isEmpty() ? keepOpen(server) : run(server);
+    requireCommandOnPath();
+    try (TemporaryServer server = startServer(testRecorder)) {
+      return command.isEmpty() ? keepOpen(server) : runCommand(server);
     }
   }
 
@@ -130,94 +130,104 @@ public final class OpenCommand implements Callable<Integer> {
    * Splits the positional arguments into the snapshot and the command to run. Picocli drops the
    * {@code --} between them, so its position is taken from the original arguments.
    */
-  private void splitWords() throws InvalidInputException {
-    List<String> typed = specification.commandLine().getParseResult().expandedArgs();
-    int separator = typed.indexOf("--");
-    int before = words.size() - (separator < 0 ? 0 : typed.size() - separator - 1);
+  private void splitSnapshotAndCommand() throws InvalidInputException {
+    List<String> typedArguments = specification.commandLine().getParseResult().expandedArgs();
+    int separatorIndex = typedArguments.indexOf("--");
+    int snapshotWordCount =
+        words.size() - (separatorIndex < 0 ? 0 : typedArguments.size() - separatorIndex - 1);
     // If -- comes first, as in "open -- FILE COMMAND", the next word is still the snapshot. This
     // allows a file name that begins with a dash.
-    if (before == 0 && option.isEmpty() && !words.isEmpty()) {
-      before = 1;
+    if (snapshotWordCount == 0 && option.isEmpty() && !words.isEmpty()) {
+      snapshotWordCount = 1;
     }
-    command = words.subList(before, words.size());
-    if (before > 1 || (command.isEmpty() && (record || separator >= 0))) {
+    command = words.subList(snapshotWordCount, words.size());
+    if (snapshotWordCount > 1 || (command.isEmpty() && (record || separatorIndex >= 0))) {
       throw new InvalidInputException(
           "Invalid arguments",
           (record && command.isEmpty() ? "--record needs a command to run as the test, so " : "")
               + "put the command after --, for example: open %snewest -- vault kv get a/b"
                   .formatted(record ? "--record " : ""));
     }
-    argument =
-        SnapshotArgument.required(
-            words.stream().limit(before).findFirst(), option, context.clock());
+    snapshotArgument =
+        SnapshotArgument.requireValue(
+            words.stream().limit(snapshotWordCount).findFirst(), option, context.clock());
   }
 
   /**
    * Fails if the command to run isn't on the PATH, so that a typo is reported before the snapshot
    * is downloaded.
    */
-  private void requireProgram() throws InvalidInputException {
-    if (!command.isEmpty() && InstalledServer.findProgram(path(), command.getFirst()).isEmpty()) {
+  private void requireCommandOnPath() throws InvalidInputException {
+    if (!command.isEmpty()
+        && InstalledServer.findProgram(pathVariable(), command.getFirst()).isEmpty()) {
       throw new InvalidInputException(
           "The command '%s' isn't a program on your PATH".formatted(command.getFirst()));
     }
   }
 
-  private String path() {
+  private String pathVariable() {
     return context.variables().getOrDefault("PATH", "");
   }
 
-  private TemporaryServer open(Optional<RestoreTestRecorder> test)
+  private TemporaryServer startServer(Optional<RestoreTestRecorder> testRecorder)
       throws IOException, InterruptedException {
     Instant deadline = Deadlines.forTransfer();
-    try (SelectedSnapshot selected =
+    try (SelectedSnapshot selectedSnapshot =
         SnapshotSelector.select(
             context,
-            argument,
+            snapshotArgument,
             record
                 ? SnapshotSelector.OnUnreadableMatch.FAILS
                 : SnapshotSelector.OnUnreadableMatch.WARNS)) {
-      context.inform("Snapshot: " + selected.location());
+      context.inform("Snapshot: " + selectedSnapshot.location());
       if (record && !maxAge.isGiven()) {
-        warnIfOld(selected);
+        warnIfOld(selectedSnapshot);
       }
-      SelectedSnapshot watched = test.map(running -> running.watch(selected)).orElse(selected);
-      maxAge.require(context, selected::takenAt);
-      String reported = selected.reportedVersion().orElse("");
+      SelectedSnapshot watchedSnapshot =
+          testRecorder.map(recorder -> recorder.watch(selectedSnapshot)).orElse(selectedSnapshot);
+      maxAge.requireRecentEnough(context, selectedSnapshot::takenAt);
+      String reportedVersion = selectedSnapshot.reportedVersion().orElse("");
       ServerVersion version =
-          SnapshotOrigin.readBeginning(selected.openArchive(deadline))
+          SnapshotOrigin.readBeginning(selectedSnapshot.openArchive(deadline))
               .newestVersion()
-              .withReportedVersion(reported);
-      InstalledServer program = InstalledServer.find(path(), version);
-      context.inform("Server:   %s, %s".formatted(program.version(), program.program()));
-      if (program.version().isOpenBao() != version.isOpenBao()) {
+              .withReportedVersion(reportedVersion);
+      InstalledServer installedServer = InstalledServer.find(pathVariable(), version);
+      context.inform(
+          "Server:   %s, %s".formatted(installedServer.version(), installedServer.program()));
+      if (installedServer.version().isOpenBao() != version.isOpenBao()) {
         context.warn(
             "Warning: The snapshot comes from %s, but your PATH has no suitable '%s'. The CLI converts the data for %s instead, so this run doesn't test a restore into your cluster's product."
-                .formatted(version, version.isOpenBao() ? "bao" : "vault", program.version()));
+                .formatted(
+                    version, version.isOpenBao() ? "bao" : "vault", installedServer.version()));
       }
-      test.ifPresent(running -> running.noteServer(program));
-      try (TemporarySnapshot file = TemporarySnapshot.unpack(context, watched);
+      testRecorder.ifPresent(recorder -> recorder.recordServerVersion(installedServer));
+      try (TemporarySnapshot file = TemporarySnapshot.unpack(context, watchedSnapshot);
           OpenSnapshot source = spareKey.open(context, file.postponeRaftIndexCheckIfExternal())) {
         // Decrypt every storage record to find damage. The temporary server gets no leases and
         // reads few records, so a successful start proves little.
-        RecordCheck records = RecordCheck.of(source);
+        RecordCheck recordCheck = RecordCheck.of(source);
         if (record) {
-          records.requireIntact();
-        } else if (!records.damaged().isEmpty()) {
-          context.warn(DamageWarning.ofSnapshot(file.location(), records.damaged()));
+          recordCheck.requireIntact();
+        } else if (!recordCheck.damagedRecords().isEmpty()) {
+          context.warn(
+              DamageWarning.messageForSnapshot(file.location(), recordCheck.damagedRecords()));
         }
         context.inform("Starting a temporary server.");
-        TemporaryServer server = TemporaryServer.start(program, context.temporaryDirectory());
+        TemporaryServer server =
+            TemporaryServer.start(installedServer, context.temporaryDirectory());
         try {
           context.inform("Waiting until the server has loaded the snapshot.");
           RewriteReport report =
-              server.load(source, ServerVersion.of(source).withReportedVersion(reported), deadline);
-          WarningTexts.report(report, ListLimit.NONE).lines().forEach(context::inform);
+              server.load(
+                  source, ServerVersion.of(source).withReportedVersion(reportedVersion), deadline);
+          WarningTexts.formatRewriteReport(report, ListLimit.UNLIMITED)
+              .lines()
+              .forEach(context::inform);
           context.inform(
               "Warning: Old credentials work on the temporary server. Other users of this machine can log in with any password or secret ID from the snapshot, even if you have since revoked it.");
-          String time = selected.takenAt().map(" (taken %s)"::formatted).orElse("");
+          String time = selectedSnapshot.takenAt().map(" (taken %s)"::formatted).orElse("");
           context.inform(
-              selected.title()
+              selectedSnapshot.title()
                   + time
                   + " is open on a temporary server. Its writes and tokens don't reach your cluster. But its secrets, passwords and secret IDs are real, and so are its transit, CA and signing keys: your systems trust what it signs.");
           return server;
@@ -230,9 +240,9 @@ public final class OpenCommand implements Callable<Integer> {
   }
 
   /** A job that still names an abandoned bucket would otherwise pass forever without a word. */
-  private void warnIfOld(SelectedSnapshot selected) throws InterruptedException {
-    if (List.of(SnapshotSelector.NEWEST, "latest").contains(argument)) {
-      selected
+  private void warnIfOld(SelectedSnapshot selectedSnapshot) throws InterruptedException {
+    if (List.of(SnapshotSelector.NEWEST, "latest").contains(snapshotArgument)) {
+      selectedSnapshot
           .takenAt()
           .map(time -> Duration.between(time, context.clock().instant()))
           .filter(age -> age.compareTo(MAX_AGE_OF_NEWEST) > 0)
@@ -245,35 +255,35 @@ public final class OpenCommand implements Callable<Integer> {
 
   /** Shows how to use the server, and waits for Ctrl-C. */
   private int keepOpen(TemporaryServer server) throws IOException, InterruptedException {
-    context.printData(new ServerVariables(server).exports(context.variables()));
+    context.printData(new ServerVariables(server).exportCommands(context.variables()));
     if (server.hasWebUi(Deadlines.forLookup())) {
       context.print("Web UI: " + server.address() + "/ui");
     }
     context.print("Press Ctrl-C to stop the server and delete its data.");
     try {
-      server.awaitEnd();
+      server.awaitExit();
       return ExitCode.FAILED;
-    } catch (InterruptedException closed) {
+    } catch (InterruptedException interruption) {
       throw new InterruptedException("Stopped the temporary server and deleted its data.");
     }
   }
 
-  private int run(TemporaryServer server) throws IOException, InterruptedException {
+  private int runCommand(TemporaryServer server) throws IOException, InterruptedException {
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .inheritIO()
             .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")));
     builder.environment().clear();
-    builder.environment().putAll(new ServerVariables(server).replaceIn(context.variables()));
+    builder.environment().putAll(new ServerVariables(server).applyTo(context.variables()));
     Process process = builder.start();
     try {
       return process.waitFor();
-    } catch (InterruptedException closed) {
+    } catch (InterruptedException interruption) {
       process.destroy();
-      if (!process.waitFor(COMMAND_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      if (!process.waitFor(EXIT_GRACE_SECONDS, TimeUnit.SECONDS)) {
         process.destroyForcibly();
       }
-      throw closed;
+      throw interruption;
     }
   }
 }

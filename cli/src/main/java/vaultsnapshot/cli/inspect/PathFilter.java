@@ -23,29 +23,29 @@ final class PathFilter {
   private final List<String> paths;
   private final Set<PathCorrection> corrections = new LinkedHashSet<>();
 
-  PathFilter(String namespace, List<String> typed) {
+  PathFilter(String namespace, List<String> typedPaths) {
     this.namespace = namespace;
-    this.paths = new ArrayList<>(typed);
+    this.paths = new ArrayList<>(typedPaths);
   }
 
   /**
    * Compares two snapshots at the filter's paths, with policies' paths spelled as they are stored.
    */
   SnapshotDiff diff(OpenSnapshot before, OpenSnapshot after) throws IOException {
-    Set<String> namespaces = new HashSet<>(before.namespaces());
-    namespaces.addAll(after.namespaces());
+    Set<String> namespaces = new HashSet<>(before.namespacePaths());
+    namespaces.addAll(after.namespacePaths());
     paths.replaceAll(path ->
-        PolicyName.normalizeIn(FullPath.of(namespace, path), namespaces)
+        PolicyName.normalizePolicyPath(FullPath.of(namespace, path), namespaces)
             .map(policy -> policy.relativeTo(namespace))
             .orElse(path));
     corrections.addAll(PathCorrections.findCorrections(before, namespace, paths));
-    return SnapshotDiff.withExpiries(before, after, scope());
+    return SnapshotDiff.betweenIncludingExpiries(before, after, scope());
   }
 
   /** Fails if neither snapshot has the user's namespace. */
   void requireNamespace(OpenSnapshot before, OpenSnapshot after) throws IOException {
     String prefix = FullPath.namespacePrefix(namespace);
-    if (!prefix.isEmpty() && !before.namespaces().contains(prefix)) {
+    if (!prefix.isEmpty() && !before.namespacePaths().contains(prefix)) {
       after.namespace(namespace); // Throws if the later snapshot lacks the namespace too.
     }
   }

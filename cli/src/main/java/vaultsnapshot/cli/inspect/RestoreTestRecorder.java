@@ -37,7 +37,7 @@ final class RestoreTestRecorder {
 
   private String location = UNKNOWN;
   private String sha256 = UNKNOWN;
-  private String server = UNKNOWN;
+  private String serverVersion = UNKNOWN;
 
   private RestoreTestRecorder(CommandContext context, Optional<ClusterMetrics> metrics) {
     this.context = context;
@@ -53,43 +53,44 @@ final class RestoreTestRecorder {
     if (context.historyOption().address().isPresent()) {
       return new RestoreTestRecorder(context, Optional.empty());
     }
-    if (SnapshotFile.find(snapshot).isPresent()
+    if (SnapshotFile.findPath(snapshot).isPresent()
         || CatalogConnection.otherToolsObjectKey(snapshot).isPresent()) {
       throw new InvalidInputException(
           "--record works only with this tool's backups in S3. Choose a snapshot from 'vault-snapshot list', add --history for another tool's backups, or omit --record to run the test without saving its result");
     }
     try (CatalogConnection connection = CatalogConnection.openFor(context, snapshot)) {
       requireOneCluster(context, snapshot, connection.settings().cluster());
-      Optional<AwsAccount> ofStack =
+      Optional<AwsAccount> stackAccount =
           context.clusterChoice().accountOf(connection.settings().bucket());
-      AwsAccount account = ofStack.isPresent() ? ofStack.get() : AwsAccount.ofShell(context.aws());
+      AwsAccount account =
+          stackAccount.isPresent() ? stackAccount.get() : AwsAccount.ofShell(context.aws());
       return new RestoreTestRecorder(
           context, Optional.of(new ClusterMetrics(account, connection.settings().cluster())));
     }
   }
 
   /**
-   * Fails if the snapshot, {@code --cluster} and {@code CLUSTER_NAME} name different clusters, so
-   * that the test's result isn't recorded for the wrong cluster.
+   * Fails if the snapshot, {@code --cluster} and {@code CLUSTER_NAME_PATTERN} name different
+   * clusters, so that the test's result isn't recorded for the wrong cluster.
    */
   private static void requireOneCluster(
       CommandContext context, String snapshot, String catalogCluster) throws InvalidInputException {
-    String owner =
+    String snapshotCluster =
         SnapshotName.clusterOf(snapshot.endsWith(".snap") ? snapshot : snapshot + ".snap")
             .orElse(catalogCluster);
-    Optional<String> other =
+    Optional<String> otherCluster =
         Stream.of(
-                context.clusterChoice().option(),
+                context.clusterChoice().clusterOption(),
                 context.environment().text("CLUSTER_NAME"),
                 Optional.of(catalogCluster))
             .flatMap(Optional::stream)
-            .filter(name -> !name.equals(owner))
+            .filter(name -> !name.equals(snapshotCluster))
             .findFirst();
-    if (other.isPresent()) {
+    if (otherCluster.isPresent()) {
       throw new InvalidInputException(
           "--record",
           "the snapshot belongs to the cluster %s, but this restore test is for %s. Nothing was recorded. Choose another snapshot, or correct --cluster or CLUSTER_NAME"
-              .formatted(owner, Printable.escapeLine(other.get())));
+              .formatted(snapshotCluster, Printable.escapeLine(otherCluster.get())));
     }
   }
 
@@ -102,17 +103,17 @@ final class RestoreTestRecorder {
     return new HashedSnapshot(selected, hash -> sha256 = hash);
   }
 
-  void noteServer(InstalledServer program) {
-    server = program.version().toString();
+  void recordServerVersion(InstalledServer installedServer) {
+    serverVersion = installedServer.version().toString();
   }
 
   /**
    * Runs the restore test, records its result, and returns the exit code. Ctrl-C records nothing.
    *
-   * @param report a function that prints an exception from the test and returns its exit code. It
-   *     is called here so that the test's summary line comes after the error
+   * @param failureReporter a function that prints an exception from the test and returns its exit
+   *     code. It is called here so that the test's summary line comes after the error
    */
-  int run(Task<Integer> test, ToIntFunction<Exception> report)
+  int run(Task<Integer> test, ToIntFunction<Exception> failureReporter)
       throws IOException, InterruptedException {
     Instant start = context.clock().instant();
     int exitCode;
@@ -122,13 +123,13 @@ final class RestoreTestRecorder {
       if (Thread.currentThread().isInterrupted()) {
         throw failure;
       }
-      exitCode = report.applyAsInt(failure);
+      exitCode = failureReporter.applyAsInt(failure);
     }
     Duration duration = Duration.between(start, context.clock().instant());
     boolean passed = exitCode == ExitCode.SUCCESS;
-    boolean recorded = put(passed);
+    boolean isRecorded = publishResult(passed);
     context.inform(Printable.escapeLine(describe(start, duration, passed)));
-    return passed && !recorded ? ExitCode.FAILED : exitCode;
+    return passed && !isRecorded ? ExitCode.FAILED : exitCode;
   }
 
   private String describe(Instant start, Duration duration, boolean passed) {
@@ -137,7 +138,7 @@ final class RestoreTestRecorder {
             start.truncatedTo(ChronoUnit.SECONDS),
             location,
             sha256,
-            server,
+            serverVersion,
             duration.toSeconds(),
             passed ? "passed" : "failed");
   }
@@ -145,7 +146,7 @@ final class RestoreTestRecorder {
   /**
    * Sends the result to CloudWatch, except with {@code --history}. Returns false if sending failed.
    */
-  private boolean put(boolean passed) {
+  private boolean publishResult(boolean passed) {
     if (metrics.isEmpty()) {
       context.inform(
           "The restore test %s. With --history, no metric is published, so 'status' and the alarms don't see this result."

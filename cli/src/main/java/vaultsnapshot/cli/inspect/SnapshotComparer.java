@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import vaultsnapshot.cli.cluster.LiveSnapshots;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.inspect.DiffTexts.Interval;
+import vaultsnapshot.cli.inspect.DiffPrinter.Interval;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.DamageWarning;
@@ -82,24 +82,25 @@ record SnapshotComparer(
 
   /** Compares the snapshot that an argument selects with a fresh one of the running cluster. */
   Interval compareWithCluster(String fromArgument) throws IOException, InterruptedException {
-    CatalogConnection.refuseVaultPath(context, fromArgument);
+    CatalogConnection.requireNotVaultPath(context, fromArgument);
     try (VaultClient vault = ClusterLogin.connectWithRetries(context);
         SelectedSnapshot from = SnapshotSelector.select(context, fromArgument);
         StagedFile clusterFile = StagedFile.createIn(context.temporaryDirectory())) {
       VaultSession cluster = ClusterLogin.logIn(context, vault);
       new PermissionCheck(cluster, RequiredCapabilities.DIFF)
-          .requireIfKnown("read", PermissionCheck.SNAPSHOT);
+          .requireIfKnown("read", PermissionCheck.SNAPSHOT_PATH);
       String address = cluster.node().address().toString();
       context.inform("From: " + from.location());
       context.inform("To:   the running cluster at " + address);
 
-      try (OpenSnapshot current =
+      try (OpenSnapshot liveSnapshot =
               LiveSnapshots.openForReading(context, cluster, clusterFile, gate);
           TemporarySnapshot fromFile = TemporarySnapshot.unpack(context, from);
-          CheckedSnapshot start = openOlder(fromFile.postponeRaftIndexCheckIfExternal(), current)) {
+          CheckedSnapshot start =
+              openOlder(fromFile.postponeRaftIndexCheckIfExternal(), liveSnapshot)) {
         OpenSnapshot before =
             DamageWarning.warnAndHide(context, from.location(), start).decrypted();
-        OpenSnapshot after = DamageWarning.warnAndHideInCluster(context, current, before);
+        OpenSnapshot after = DamageWarning.warnAndHideInCluster(context, liveSnapshot, before);
         return compare(new State(from.location(), before), new State(address, after));
       }
     }
@@ -107,21 +108,24 @@ record SnapshotComparer(
 
   /** Opens the newest snapshot of a series. The result owns the file. */
   SnapshotWithFile openNewest(TemporarySnapshot file) throws IOException, InterruptedException {
-    return SnapshotWithFile.of(
+    return SnapshotWithFile.unseal(
         file,
-        sealed ->
+        untrustedSnapshot ->
             DamageWarning.warnAndHide(
-                context, file.location(), gate.open(sealed, KeyChoice.SNAPSHOT_KEYS)));
+                context, file.location(), gate.open(untrustedSnapshot, KeyChoice.SNAPSHOT_KEYS)));
   }
 
   /** Opens the snapshot that precedes another in a series. The result owns the file. */
-  SnapshotWithFile openPreceding(TemporarySnapshot file, OpenSnapshot newer)
+  SnapshotWithFile openPreceding(TemporarySnapshot file, OpenSnapshot newerSnapshot)
       throws IOException, InterruptedException {
-    return SnapshotWithFile.of(
+    return SnapshotWithFile.unseal(
         file,
-        sealed ->
+        untrustedSnapshot ->
             DamageWarning.warnAndHideInSeries(
-                context, file.location(), openOlder(sealed, newer), newer));
+                context,
+                file.location(),
+                openOlder(untrustedSnapshot, newerSnapshot),
+                newerSnapshot));
   }
 
   /** Compares two neighbors in a series. The user's namespace may be newer than both. */
@@ -134,13 +138,13 @@ record SnapshotComparer(
         start.takenAt(),
         end.takenAt(),
         diff,
-        secretFields(start.snapshot(), end.snapshot(), diff),
+        findChangedSecretFields(start.snapshot(), end.snapshot(), diff),
         Optional.empty());
   }
 
-  private CheckedSnapshot openOlder(UntrustedSnapshot file, OpenSnapshot newer)
+  private CheckedSnapshot openOlder(UntrustedSnapshot file, OpenSnapshot newerSnapshot)
       throws IOException, InterruptedException {
-    return gate.open(file, new KeyChoice.NewerKeyringOrSnapshotKeys(newer));
+    return gate.open(file, new KeyChoice.NewerKeyringOrSnapshotKeys(newerSnapshot));
   }
 
   private Interval compare(State start, State end) throws IOException, InterruptedException {
@@ -152,11 +156,11 @@ record SnapshotComparer(
         diff.from(),
         diff.to(),
         diff,
-        secretFields(start.data(), end.data(), diff),
+        findChangedSecretFields(start.data(), end.data(), diff),
         Optional.empty());
   }
 
-  private Map<String, List<FieldDiff>> secretFields(
+  private Map<String, List<FieldDiff>> findChangedSecretFields(
       OpenSnapshot before, OpenSnapshot after, SnapshotDiff diff)
       throws IOException, InterruptedException {
     try {

@@ -13,12 +13,12 @@ public final class AwsOptions {
   @Option(names = "--region", paramLabel = "NAME", description = "Use this AWS Region.")
   private Optional<String> region = Optional.empty();
 
-  /** Returns these options, with each missing one taken from {@code others}. */
-  public AwsOptions or(AwsOptions others) {
-    AwsOptions both = new AwsOptions();
-    both.profile = profile.or(() -> others.profile);
-    both.region = region.or(() -> others.region);
-    return both;
+  /** Returns these options, with each missing one taken from {@code defaults}. */
+  public AwsOptions withDefaultsFrom(AwsOptions defaults) {
+    AwsOptions mergedOptions = new AwsOptions();
+    mergedOptions.profile = profile.or(() -> defaults.profile);
+    mergedOptions.region = region.or(() -> defaults.region);
+    return mergedOptions;
   }
 
   /** Makes all AWS requests use this profile and Region. */

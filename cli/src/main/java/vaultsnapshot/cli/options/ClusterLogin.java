@@ -22,7 +22,7 @@ import vaultsnapshot.vault.VaultVariables;
 
 /** Connects to the cluster at {@code VAULT_ADDR} with the user's Vault token. */
 public final class ClusterLogin {
-  private static final Duration QUOTA_WAIT = Duration.ofMinutes(1);
+  private static final Duration MAX_QUOTA_WAIT = Duration.ofMinutes(1);
 
   private ClusterLogin() {}
 
@@ -38,15 +38,17 @@ public final class ClusterLogin {
   /** Creates a retrying client that sends at most {@code parallelism} data requests at once. */
   public static VaultClient connectWithRetries(CommandContext context, int parallelism)
       throws InvalidInputException {
-    VaultClient vault = new VaultClient(settings(context), parallelism, Deadlines.forTransfer());
-    Secret token = token(context);
-    Runnable note =
+    VaultClient vault =
+        new VaultClient(requireSettings(context), parallelism, Deadlines.forTransfer());
+    Secret token = requireToken(context);
+    Runnable onRateLimit =
         () ->
             context.inform(
                 "A Vault rate limit quota is slowing this command down. Each rejected request is retried for up to %d s."
-                    .formatted(QUOTA_WAIT.toSeconds()));
+                    .formatted(MAX_QUOTA_WAIT.toSeconds()));
     return vault.withRateLimitWait(
-        new RateLimitWait(QUOTA_WAIT, node -> isPaused(DataApi.of(vault, node, token, "")), note));
+        new RateLimitWait(
+            MAX_QUOTA_WAIT, node -> isPaused(DataApi.of(vault, node, token, "")), onRateLimit));
   }
 
   /**
@@ -56,7 +58,7 @@ public final class ClusterLogin {
    */
   private static boolean isPaused(DataApi api) {
     try {
-      return ClientPause.find(api).isPresent();
+      return ClientPause.readActive(api).isPresent();
     } catch (VaultException unreadable) {
       return false;
     } catch (InterruptedException interrupted) {
@@ -67,10 +69,11 @@ public final class ClusterLogin {
 
   /** Validates the Vault environment variables and creates a client, which the caller closes. */
   public static VaultClient connect(CommandContext context) throws InvalidInputException {
-    return new VaultClient(settings(context), Deadlines.forTransfer());
+    return new VaultClient(requireSettings(context), Deadlines.forTransfer());
   }
 
-  private static VaultSettings settings(CommandContext context) throws InvalidInputException {
+  private static VaultSettings requireSettings(CommandContext context)
+      throws InvalidInputException {
     Environment environment = context.environmentWithToken();
     VaultVariables.token(environment);
     VaultSettings settings = VaultVariables.settings(environment);
@@ -78,7 +81,7 @@ public final class ClusterLogin {
     return settings;
   }
 
-  public static Secret token(CommandContext context) throws InvalidInputException {
+  public static Secret requireToken(CommandContext context) throws InvalidInputException {
     return new Secret(VaultVariables.token(context.environmentWithToken()));
   }
 
@@ -86,17 +89,18 @@ public final class ClusterLogin {
   public static VaultSession logIn(CommandContext context, VaultClient vault)
       throws IOException, InterruptedException {
     return vault.login(
-        awaitLeader(context, vault::findActiveNodeOrDiagnose), new Login.Token(token(context)));
+        awaitLeader(context, vault::findActiveNodeOrDiagnose),
+        new Login.Token(requireToken(context)));
   }
 
   /** Runs a search of the cluster, and waits for an election if necessary. */
   public static <T> T awaitLeader(CommandContext context, Task<T> search)
       throws IOException, InterruptedException {
-    return ElectionWait.REAL_TIME.forCommand(
+    return ElectionWait.REAL_TIME.searchForCommand(
         search,
         () ->
             context.inform(
                 "The cluster seems to have no leader. Waiting up to %d s for an election."
-                    .formatted(ElectionWait.COMMAND_LIMIT.toSeconds())));
+                    .formatted(ElectionWait.COMMAND_TIMEOUT.toSeconds())));
   }
 }

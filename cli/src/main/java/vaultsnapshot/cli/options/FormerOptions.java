@@ -15,7 +15,7 @@ public final class FormerOptions {
   @Option(names = "--secret-file", hidden = true, description = "Replaced by VAULT_TOKEN.")
   private String secretFile = "";
 
-  public void refuseSecretFile() throws InvalidInputException {
+  public void requireNoSecretFile() throws InvalidInputException {
     if (!secretFile.isEmpty()) {
       throw new InvalidInputException("--secret-file no longer exists. Set VAULT_TOKEN instead");
     }

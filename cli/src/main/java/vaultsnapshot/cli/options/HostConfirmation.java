@@ -15,28 +15,28 @@ public final class HostConfirmation {
   /**
    * Has the user confirm the cluster by its host name, and throws if the name is missing or wrong.
    *
-   * @param confirmed the value of {@code --confirm}. If it is empty, the user is prompted
+   * @param confirmedHost the value of {@code --confirm}. If it is empty, the user is prompted
    * @param purpose the words that complete the prompt "To ..., type its host name"
-   * @param otherName a name that is accepted in place of the host name, such as {@code
-   *     CLUSTER_NAME}
+   * @param alternativeName a name that is accepted in place of the host name, such as {@code
+   *     CLUSTER_NAME_PATTERN}
    */
   public static void require(
       CommandContext context,
       TargetCluster target,
-      Optional<String> confirmed,
+      Optional<String> confirmedHost,
       String purpose,
-      Optional<String> otherName)
+      Optional<String> alternativeName)
       throws IOException, InterruptedException {
     String hostName = target.hostNames().getFirst();
-    if (confirmed.isEmpty() && !context.isInteractive()) {
-      throw refusal(
+    if (confirmedHost.isEmpty() && !context.isInteractive()) {
+      throw refusalError(
           "--confirm is missing, and there is no terminal to prompt for confirmation. To %s, add --confirm %s"
               .formatted(purpose, Printable.shellWord(hostName)));
     }
     String question = "To %s, type its host name (%s): ".formatted(purpose, hostName);
     String answer =
-        confirmed.isPresent() ? confirmed.get() : context.ask(question, "the host name");
-    if (!otherName.equals(Optional.of(answer))) {
+        confirmedHost.isPresent() ? confirmedHost.get() : context.ask(question, "the host name");
+    if (!alternativeName.equals(Optional.of(answer))) {
       requireOneOf(target.hostNames(), answer);
     }
   }
@@ -50,10 +50,10 @@ public final class HostConfirmation {
 
   /** The message omits the answer, because the user may have pasted an unseal key. */
   public static InvalidInputException wrongNameError(List<String> hostNames) {
-    return refusal("Wrong host name: expected '%s'".formatted(hostNames.getFirst()));
+    return refusalError("Wrong host name: expected '%s'".formatted(hostNames.getFirst()));
   }
 
-  public static InvalidInputException refusal(String problem) {
+  public static InvalidInputException refusalError(String problem) {
     return new InvalidInputException(problem + ". The cluster was not changed.");
   }
 }

@@ -5,7 +5,7 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
-import vaultsnapshot.cli.selection.RelativeTime;
+import vaultsnapshot.cli.selection.RelativeTimeConverter;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -15,13 +15,13 @@ import vaultsnapshot.core.errors.InvalidInputException;
  * --snapshot}.
  */
 public final class SnapshotArgument {
-  @Parameters(paramLabel = "SNAPSHOT", arity = "0..1", description = SnapshotSelector.DESCRIPTION)
+  @Parameters(paramLabel = "SNAPSHOT", arity = "0..1", description = SnapshotSelector.ARGUMENT_HELP)
   private Optional<String> argument = Optional.empty();
 
   @Option(names = "--snapshot", paramLabel = "SNAPSHOT", description = "The same as SNAPSHOT.")
   private Optional<String> option = Optional.empty();
 
-  private Optional<String> resolved = Optional.empty();
+  private Optional<String> resolvedValue = Optional.empty();
   private final InstantSource clock;
 
   public SnapshotArgument(InstantSource clock) {
@@ -30,24 +30,24 @@ public final class SnapshotArgument {
 
   /** Returns the argument that selects the snapshot, or "newest" if there is none. */
   public String value() throws InvalidInputException {
-    if (resolved.isEmpty()) {
-      resolved = either(argument, option, clock);
+    if (resolvedValue.isEmpty()) {
+      resolvedValue = resolveArgumentOrOption(argument, option, clock);
     }
-    return resolved.orElse(SnapshotSelector.NEWEST);
+    return resolvedValue.orElse(SnapshotSelector.NEWEST);
   }
 
   /**
    * Returns the argument that selects the snapshot, and fails if there is none. This is for
    * commands that must not default to the newest snapshot.
    */
-  public String required() throws InvalidInputException {
-    return required(argument, option, clock);
+  public String requireValue() throws InvalidInputException {
+    return requireValue(argument, option, clock);
   }
 
-  public static String required(
+  public static String requireValue(
       Optional<String> argument, Optional<String> option, InstantSource clock)
       throws InvalidInputException {
-    return either(argument, option, clock)
+    return resolveArgumentOrOption(argument, option, clock)
         .orElseThrow(() ->
             new InvalidInputException(
                 "Invalid arguments",
@@ -55,7 +55,7 @@ public final class SnapshotArgument {
                     + " list' shows all snapshots."));
   }
 
-  private static Optional<String> either(
+  private static Optional<String> resolveArgumentOrOption(
       Optional<String> argument, Optional<String> option, InstantSource clock)
       throws InvalidInputException {
     if (argument.isPresent() && option.isPresent() && !argument.equals(option)) {
@@ -63,7 +63,7 @@ public final class SnapshotArgument {
           "--snapshot conflicts with the SNAPSHOT argument. Specify only one");
     }
     try {
-      return argument.or(() -> option).map(new RelativeTime(clock)::convert);
+      return argument.or(() -> option).map(new RelativeTimeConverter(clock)::convert);
     } catch (TypeConversionException invalid) {
       throw new InvalidInputException("SNAPSHOT", Failures.message(invalid));
     }

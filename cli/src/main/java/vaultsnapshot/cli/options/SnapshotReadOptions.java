@@ -5,7 +5,7 @@ import java.util.List;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.selection.OtherToolHints;
-import vaultsnapshot.cli.selection.RelativeTime;
+import vaultsnapshot.cli.selection.RelativeTimeConverter;
 import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
@@ -17,11 +17,11 @@ public final class SnapshotReadOptions extends SpareKeyOption {
       names = "--snapshot",
       paramLabel = "SNAPSHOT",
       defaultValue = SnapshotSelector.NEWEST,
-      converter = RelativeTime.class,
-      description = SnapshotSelector.DESCRIPTION)
+      converter = RelativeTimeConverter.class,
+      description = SnapshotSelector.ARGUMENT_HELP)
   private String argument = SnapshotSelector.NEWEST;
 
-  public String argument() {
+  public String snapshotArgument() {
     return argument;
   }
 
@@ -29,11 +29,11 @@ public final class SnapshotReadOptions extends SpareKeyOption {
    * Warns if a Vault path looks like a local snapshot file. It isn't an error, because a secret's
    * name may end with ".snap" too.
    */
-  public void warnAboutFiles(CommandContext context, List<String> vaultPaths) {
+  public void warnIfSnapshotFiles(CommandContext context, List<String> vaultPaths) {
     for (String path : vaultPaths) {
       if (argument.equals(SnapshotSelector.NEWEST)
           && path.endsWith(".snap")
-          && SnapshotFile.find(path).isPresent()) {
+          && SnapshotFile.findPath(path).isPresent()) {
         context.inform(
             "Warning: %1$s is treated as a path in Vault. To read it as a snapshot file, use: --snapshot %1$s"
                 .formatted(Printable.shellWord(path)));
@@ -45,7 +45,7 @@ public final class SnapshotReadOptions extends SpareKeyOption {
    * Returns a hint on its own line if other tools' snapshots may have what the selected one lacks.
    */
   public String otherToolsHint(CommandContext context) throws InterruptedException {
-    return SnapshotSelector.isByTime(argument)
+    return SnapshotSelector.selectsByTime(argument)
         ? OtherToolHints.findHint(context).map("\n"::concat).orElse("")
         : "";
   }

@@ -32,13 +32,13 @@ public final class YesOption {
    * Asks a question that {@code --yes} doesn't answer. With {@code --yes}, the end of standard
    * input counts as no.
    */
-  public boolean confirmsOptional(CommandContext context, String question)
+  public boolean askOptionalQuestion(CommandContext context, String question)
       throws IOException, InterruptedException {
     try {
-      return context.confirms(question);
-    } catch (InputEndedException ended) {
+      return context.askYesOrNo(question);
+    } catch (InputEndedException inputEnded) {
       if (!yes) {
-        throw ended;
+        throw inputEnded;
       }
       context.print(
           "Assuming no: standard input has no answer, and --yes only confirms the final question.");
@@ -47,12 +47,12 @@ public final class YesOption {
   }
 
   /** Asks for the final confirmation, unless {@code --yes} was given. */
-  public boolean confirms(CommandContext context, String question)
+  public boolean askFinalConfirmation(CommandContext context, String question)
       throws IOException, InterruptedException {
     if (yes) {
       context.print(question + " Confirmed by --yes.");
       return true;
     }
-    return context.confirmsWithYesHint(question);
+    return context.askYesOrNoWithYesHint(question);
   }
 }

@@ -14,8 +14,9 @@ final class ActivityTexts {
    * Returns the message that lists the writes and running requests that made an attempt at a pause
    * fail.
    */
-  static String describeDisturbance(Activity activity) {
-    return "Vault may have changed data although clients were blocked:" + list(activity);
+  static String abortedAttemptMessage(Activity activity) {
+    return "Vault may have changed data although clients were blocked:"
+        + formatActivityList(activity);
   }
 
   /**
@@ -25,7 +26,9 @@ final class ActivityTexts {
   static List<String> overwrittenWriteWarnings(Activity activity) {
     List<String> lines = new ArrayList<>();
     if (!activity.isQuiet()) {
-      lines.add("The recovery may have overwritten these concurrent writes:" + list(activity));
+      lines.add(
+          "The recovery may have overwritten these concurrent writes:"
+              + formatActivityList(activity));
     }
     if (!activity.enginesWithExpiries().isEmpty()) {
       lines.add(
@@ -35,12 +38,12 @@ final class ActivityTexts {
     return lines;
   }
 
-  private static String list(Activity activity) {
-    List<String> items = new ArrayList<>(activity.writes());
+  private static String formatActivityList(Activity activity) {
+    List<String> items = new ArrayList<>(activity.writeDescriptions());
     activity.inFlightRequests().forEach(request -> items.add(request + " (still running)"));
-    if (activity.unknownWrites() != 0) {
+    if (activity.unknownWriteCount() != 0) {
       items.add(
-          Amounts.count(activity.unknownWrites(), "write")
+          Amounts.count(activity.unknownWriteCount(), "write")
               + " to Vault's storage, by a client or by an expiring token or lease");
     }
     return String.join(

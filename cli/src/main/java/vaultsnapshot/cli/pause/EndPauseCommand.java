@@ -46,7 +46,7 @@ public final class EndPauseCommand implements Callable<Integer> {
       """
           .formatted(ClientPause.ADDED_QUOTA_PATH);
 
-  private static final String LOGIN =
+  private static final String LOGIN_ADVICE =
       "A pause rejects logins too (HTTP 429), except for the first request from each IP address. If you have no such token, log in with a password from a machine that hasn't contacted Vault since the downtime began, and not through a proxy or load balancer. Each machine has one attempt";
 
   private final CommandContext context;
@@ -60,20 +60,21 @@ public final class EndPauseCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Environment environment = context.environmentWithToken();
-    environment.required("VAULT_TOKEN", "an administrator's existing token. " + LOGIN);
+    environment.textOrReportMissing(
+        "VAULT_TOKEN", "an administrator's existing token. " + LOGIN_ADVICE);
     VaultVariables.settings(environment);
     environment.problems().throwIfAny("Configuration error");
     try (VaultClient vault = ClusterLogin.connect(context)) {
       try {
-        return end(DataApi.of(ClusterLogin.logIn(context, vault), ""));
+        return confirmAndEndPause(DataApi.of(ClusterLogin.logIn(context, vault), ""));
       } catch (VaultException.PermissionDenied denied) {
         throw new ExplainedException(
             "Vault denied the request (HTTP 403), because your token has expired or can't manage sys/quotas/. Set VAULT_TOKEN to an administrator's existing token. "
-                + LOGIN
+                + LOGIN_ADVICE
                 + ".",
             denied);
       } catch (VaultException failure) {
-        if (!isLimited(vault)) {
+        if (!probeForRateLimit(vault)) {
           throw failure;
         }
         context.printError(RATE_LIMITED_ADVICE);
@@ -82,8 +83,8 @@ public final class EndPauseCommand implements Callable<Integer> {
     }
   }
 
-  private int end(DataApi api) throws IOException, InterruptedException {
-    Optional<ClientPause> pause = ClientPause.find(api);
+  private int confirmAndEndPause(DataApi api) throws IOException, InterruptedException {
+    Optional<ClientPause> pause = ClientPause.readActive(api);
     if (pause.isEmpty()) {
       context.print(
           "The cluster at %s is not paused: no 'recover' or 'undo' is blocking client requests. If one node still returns HTTP 429 and the others don't, restart that node."
@@ -92,24 +93,24 @@ public final class EndPauseCommand implements Callable<Integer> {
     }
     context.print(
         "Clients of %s are blocked by temporary rate limit quotas from 'recover' or 'undo' (started by %s at %s). If that command is still running, let it finish. Otherwise, these changes will unblock the clients:"
-            .formatted(api.node(), pause.get().startedBy(), pause.get().since()));
+            .formatted(api.node(), pause.get().startedBy(), pause.get().startedAt()));
     pause.get().planEnd(api).steps().stream()
-        .filter(PauseEnd.Step::changes)
+        .filter(PauseEnd.Step::changesActiveNode)
         .map(EndPauseCommand::describe)
         .forEach(context::print);
-    if (!yes.confirms(context, "End the pause?")) {
+    if (!yes.askFinalConfirmation(context, "End the pause?")) {
       context.print("Nothing was changed. Client requests may still be paused.");
       return ExitCode.FAILED;
     }
 
-    boolean openBao = api.isOpenBao();
+    boolean isOpenBao = api.isOpenBao();
     PauseState state = pause.get().end(api);
-    context.print(StageTexts.describePauseState(state, openBao ? "bao" : "vault"));
+    context.print(StageTexts.describePauseState(state, isOpenBao ? "bao" : "vault"));
     if (pause.get().originalQuotas().isEmpty()) {
       context.print(quotaRecoveryAdvice());
     }
     context.print(
-        (openBao
+        (isOpenBao
                 ? "Restart and unseal the standbys now, one at a time, so that they don't serve stale data. "
                 : "")
             + "To see whether the data was recovered, rerun the interrupted 'recover' or 'undo' with the same snapshots and --dry-run: it lists any changes that are still needed.");
@@ -147,10 +148,10 @@ public final class EndPauseCommand implements Callable<Integer> {
   /**
    * Asks the configured addresses directly, because the quota may reject the search for a node too.
    */
-  private boolean isLimited(VaultClient vault) throws IOException, InterruptedException {
+  private boolean probeForRateLimit(VaultClient vault) throws IOException, InterruptedException {
     for (URI address : vault.addresses()) {
       try {
-        if (DataApi.of(vault, address, ClusterLogin.token(context), "")
+        if (DataApi.of(vault, address, ClusterLogin.requireToken(context), "")
                 .readRaw(ClientPause.ADDED_QUOTA_PATH)
                 .status()
             == 429) {

@@ -17,17 +17,17 @@ import vaultsnapshot.recovery.restore.send.RestoreStage;
 
 /** Shows what happens while the clients are paused. */
 public final class PauseProgress implements PauseListener {
-  private static final Duration INTERVAL = Duration.ofSeconds(10);
+  private static final Duration PRINT_INTERVAL = Duration.ofSeconds(10);
 
   private final CommandContext context;
-  private Duration shown = Duration.ZERO;
+  private Duration lastShownDuration = Duration.ZERO;
 
   PauseProgress(CommandContext context) {
     this.context = context;
   }
 
   /** Returns the progress message for a stage of the pause. */
-  public static String text(RestoreStage stage) {
+  public static String stageMessage(RestoreStage stage) {
     return switch (stage) {
       // Avoid the word "Restoring", which would suggest that all data is being reverted.
       case SENDING -> "Writing the recovered data. Don't interrupt this.";
@@ -45,12 +45,12 @@ public final class PauseProgress implements PauseListener {
           case SENDING, APPLYING, ENDING_PAUSE -> TextKind.PROGRESS;
           default -> TextKind.CONSEQUENCE;
         };
-    context.print(kind, text(stage));
+    context.print(kind, stageMessage(stage));
   }
 
   @Override
   public void onDeadlockGuardUnavailable() {
-    context.warn(StageTexts.NO_DEADLOCK_GUARD);
+    context.warn(StageTexts.NO_DEADLOCK_GUARD_WARNING);
   }
 
   @Override
@@ -64,31 +64,31 @@ public final class PauseProgress implements PauseListener {
   public void onPostponed(Duration time) {
     context.print(
         "Waiting %s for upcoming password rotations and lease expirations to finish. The downtime hasn't started yet."
-            .formatted(PlanRenderer.duration(time)));
+            .formatted(PlanRenderer.formatDuration(time)));
   }
 
   @Override
   public void onAttemptAborted(Activity activity) {
-    context.print(ActivityTexts.describeDisturbance(activity));
+    context.print(ActivityTexts.abortedAttemptMessage(activity));
   }
 
   @Override
   public synchronized void onPausedFor(Duration time) {
-    if (time.minus(shown).compareTo(INTERVAL) >= 0) {
-      shown = time;
+    if (time.minus(lastShownDuration).compareTo(PRINT_INTERVAL) >= 0) {
+      lastShownDuration = time;
       context.print(
           "Client requests have been paused for %d s so far.".formatted(time.toSeconds()));
     }
   }
 
   @Override
-  public void onCannotEndYet(Optional<Exception> first, IOException reason) {
-    first
+  public void onCannotEndPauseYet(Optional<Exception> restoreFailure, IOException reason) {
+    restoreFailure
         .filter(IOException.class::isInstance)
         .ifPresent(failure -> context.inform(Failures.message(failure)));
     context.inform(Failures.message(reason));
     if (reason instanceof VaultException.PermissionDenied) {
-      context.warn(StageTexts.END_DENIED);
+      context.warn(StageTexts.END_PAUSE_DENIED_WARNING);
     } else {
       onStage(RestoreStage.WAITING_FOR_NODE);
     }

@@ -28,7 +28,7 @@ public final class PauseReport implements PauseRunner.Listener {
    * Whether the user has the advice to restore the backup in a file, so that only a failure prints
    * it.
    */
-  private boolean isLastResortSaved;
+  private boolean isRestoreAdviceSaved;
 
   private Optional<Path> backupAwaitingAdvice = Optional.empty();
 
@@ -41,23 +41,23 @@ public final class PauseReport implements PauseRunner.Listener {
   /**
    * Creates the file for the pause's backup.
    *
-   * @param saveAdvice receives the file and the advice to restore it, and returns whether it saved
+   * @param adviceSaver receives the file and the advice to restore it, and returns whether it saved
    *     that advice
    */
-  public Path createBackupFile(BiPredicate<Path, String> saveAdvice) throws IOException {
+  public Path createBackupFile(BiPredicate<Path, String> adviceSaver) throws IOException {
     Path backup = SafetyBackup.createFile(context);
-    runRecord.saveBeside(backup);
-    isLastResortSaved = saveAdvice.test(backup, lastResort(backup));
+    runRecord.saveNextToBackup(backup);
+    isRestoreAdviceSaved = adviceSaver.test(backup, restoreBackupAdvice(backup));
     return backup;
   }
 
   /** Says how to restore the pause's backup, unless there is none, or that was already said. */
-  public void suggestRestoringBackup() {
-    backupAwaitingAdvice.map(this::lastResort).ifPresent(context::print);
+  public void printPendingRestoreAdvice() {
+    backupAwaitingAdvice.map(this::restoreBackupAdvice).ifPresent(context::print);
     backupAwaitingAdvice = Optional.empty();
   }
 
-  private String lastResort(Path backup) {
+  private String restoreBackupAdvice(Path backup) {
     return "The CLI backed up the cluster before the recovery. As a last resort, you can restore that backup, which discards all later writes:"
         + CommandRenderer.of(context)
             .withAddress(plan.target().addressForCommands())
@@ -65,30 +65,30 @@ public final class PauseReport implements PauseRunner.Listener {
   }
 
   @Override
-  public PauseListener duringRestore() {
+  public PauseListener restoreListener() {
     return new PauseProgress(context);
   }
 
   @Override
-  public void onEnded(PauseResult result) {
-    String state = PauseTexts.describeEnd(result, plan.target().cliProgram());
-    if (result.pause().mayBePaused()) {
-      context.inform(state);
+  public void onRestoreEnded(PauseResult result) {
+    String endMessage = PauseTexts.describeEnd(result, plan.target().cliProgram());
+    if (result.pauseState().mayBePaused()) {
+      context.inform(endMessage);
     } else {
-      context.print(state);
+      context.print(endMessage);
     }
   }
 
   @Override
-  public void deletedBackup() throws IOException {
+  public void onBackupDeleted() throws IOException {
     runRecord.deleteFile();
   }
 
   @Override
-  public void keptBackup(Path backup, PauseResult result) {
+  public void onBackupKept(Path backup, PauseResult result) {
     backupAwaitingAdvice = Optional.of(backup);
-    if (!isLastResortSaved || result.failure().isPresent()) {
-      suggestRestoringBackup();
+    if (!isRestoreAdviceSaved || result.failure().isPresent()) {
+      printPendingRestoreAdvice();
     }
     if (result.failure().isPresent()) {
       context.inform(StageTexts.describeEffect(result.effect()));
@@ -103,17 +103,20 @@ public final class PauseReport implements PauseRunner.Listener {
   @Override
   public void onChecked(PauseCheck check, PauseResult result) {
     PauseTexts.unreadableWarning(check.unreadablePaths()).ifPresent(context::inform);
-    check.standbys().forEach(node -> context.inform(PauseTexts.standbyAdvice(plan.target(), node)));
-    PauseTexts.restartNotice(plan).ifPresent(context::inform);
+    check
+        .standbyProblems()
+        .forEach(standbyProblem ->
+            context.inform(PauseTexts.standbyAdvice(plan.target(), standbyProblem)));
+    PauseTexts.standbyRestartNotice(plan).ifPresent(context::inform);
     plan.selfSealedNamespaces()
         .forEach(namespace -> context.inform(StageTexts.selfSealedNamespacesWarning(namespace)));
     ActivityTexts.overwrittenWriteWarnings(result.activity()).forEach(context::print);
   }
 
   @Override
-  public void stoppedEarly() {
-    suggestRestoringBackup();
-    PauseTexts.remainingSteps(plan).forEach(context::inform);
+  public void onStoppedEarly() {
+    printPendingRestoreAdvice();
+    PauseTexts.remainingStepsAdvice(plan).forEach(context::inform);
     context.inform(
         "This command stopped before it finished. Once the cluster responds, run it again to complete the remaining steps.");
   }

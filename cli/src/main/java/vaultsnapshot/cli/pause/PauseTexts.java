@@ -11,7 +11,7 @@ import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.PauseState;
-import vaultsnapshot.recovery.cluster.Standbys;
+import vaultsnapshot.recovery.cluster.StandbyCheck;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.pause.PauseItem;
 import vaultsnapshot.recovery.pause.PausePlan;
@@ -27,7 +27,7 @@ public final class PauseTexts {
 
   /** Returns the estimated downtime and the warnings that a plan shows for its pause. */
   public static PlanReport.Downtime downtime(PausePlan plan) {
-    List<String> lines = new ArrayList<>(ScheduleTexts.plan(plan.schedule()));
+    List<String> lines = new ArrayList<>(ScheduleTexts.planWarnings(plan.schedule()));
     if (!plan.auditDevices().isEmpty()) {
       lines.add(
           Printable.escapeLine(
@@ -42,13 +42,14 @@ public final class PauseTexts {
       lines.add(
           "Warning: The snapshot's seal key is no longer available, so the file couldn't be checked for tampering. Continue only if you trust where the file came from.");
     }
-    plan.warnings().forEach(warning -> lines.add(WarningTexts.inPlan(warning)));
-    plan.unavailableStandbys().forEach(node -> lines.add(standbyAdvice(plan.target(), node)));
-    restartNotice(plan).ifPresent(lines::add);
+    plan.warnings().forEach(warning -> lines.add(WarningTexts.riskAndAdvice(warning)));
+    plan.unavailableStandbys()
+        .forEach(standbyProblem -> lines.add(standbyAdvice(plan.target(), standbyProblem)));
+    standbyRestartNotice(plan).ifPresent(lines::add);
     plan.selfSealedNamespaces()
         .forEach(namespace -> lines.add(StageTexts.selfSealedNamespacesWarning(namespace)));
     return new PlanReport.Downtime(
-        plan.schedule().expectedLength().plusMillis(500).toSeconds(), lines);
+        plan.schedule().expectedDowntime().plusMillis(500).toSeconds(), lines);
   }
 
   /**
@@ -56,31 +57,32 @@ public final class PauseTexts {
    * lasted.
    */
   static String describeEnd(PauseResult result, String program) {
-    String state = StageTexts.describePauseState(result.pause(), program);
-    if (result.pause().clients() != PauseState.Clients.PAUSE_ENDED
-        || result.pause().mayBePaused()) {
-      return state;
+    String stateMessage = StageTexts.describePauseState(result.pauseState(), program);
+    if (result.pauseState().clients() != PauseState.Clients.PAUSE_ENDED
+        || result.pauseState().mayBePaused()) {
+      return stateMessage;
     }
-    return "%s It lasted %s.".formatted(state, PlanRenderer.duration(result.length()));
+    return "%s It lasted %s."
+        .formatted(stateMessage, PlanRenderer.formatDuration(result.duration()));
   }
 
   /** Returns a notice about the standbys that keep stale cached items until they are restarted. */
-  static Optional<String> restartNotice(PausePlan plan) {
-    return Optional.of(plan.cachedItems())
+  static Optional<String> standbyRestartNotice(PausePlan plan) {
+    return Optional.of(plan.pathsCachedByStandbys())
         .filter(items -> !items.isEmpty())
         .map(items ->
             Printable.escapeLine(
                 "Until they restart, the standbys keep an outdated copy of %s. When the recovery has finished, restart and unseal these nodes, one at a time: %s"
                     .formatted(
                         InputProblems.joinFirstTen(items, ", "),
-                        String.join(", ", plan.target().standbys().keySet()))));
+                        String.join(", ", plan.target().standbyAddresses().keySet()))));
   }
 
   /**
    * Returns advice on the steps that follow a pause's restore, such as restarting standbys. It is
    * for a command that stopped early and may have skipped those steps.
    */
-  static List<String> remainingSteps(PausePlan plan) {
+  static List<String> remainingStepsAdvice(PausePlan plan) {
     List<String> lines = new ArrayList<>();
     if (plan.items().stream().anyMatch(PauseItem::needsUnlockOrRotation)) {
       lines.add(
@@ -89,7 +91,7 @@ public final class PauseTexts {
     if (plan.standbysServeReads()) {
       lines.add(
           "Once the cluster responds, restart and unseal these standbys, one at a time, so that they don't serve outdated data: "
-              + Printable.escapeLine(String.join(", ", plan.target().standbys().keySet())));
+              + Printable.escapeLine(String.join(", ", plan.target().standbyAddresses().keySet())));
     }
     plan.selfSealedNamespaces()
         .forEach(namespace -> lines.add(StageTexts.selfSealedNamespacesWarning(namespace)));
@@ -100,19 +102,19 @@ public final class PauseTexts {
   static Optional<String> unreadableWarning(List<String> paths) {
     return paths.stream()
         .findFirst()
-        .map(first ->
+        .map(firstPath ->
             Printable.escapeLine(
                 "Couldn't verify %s: your token lacks the 'read' capability, or the server didn't respond. To confirm the recovery, read %s yourself."
                     .formatted(
                         paths.size() == 1
-                            ? first
-                            : Amounts.count(paths.size(), "item") + ", such as " + first,
+                            ? firstPath
+                            : Amounts.count(paths.size(), "item") + ", such as " + firstPath,
                         paths.size() == 1 ? "the item" : "the items")));
   }
 
   /** Returns advice for a standby that is unreachable or doesn't serve the recovered data. */
-  static String standbyAdvice(TargetCluster target, Standbys.StandbyProblem problem) {
-    if (problem.responds()) {
+  static String standbyAdvice(TargetCluster target, StandbyCheck.StandbyProblem problem) {
+    if (problem.isResponding()) {
       return "The node %s still rejects client requests or doesn't serve the recovered data. Restart and unseal it."
           .formatted(problem.node());
     }

@@ -33,7 +33,7 @@ import vaultsnapshot.recovery.plan.RunResult.Status;
 public final class RunRecord implements AutoCloseable {
   private final CommandContext context;
   private final Operation operation;
-  private final boolean isPrinted;
+  private final boolean printsJson;
 
   /** The runners of all plans of this command. */
   private final List<PlanRunner> runners = new ArrayList<>();
@@ -43,18 +43,18 @@ public final class RunRecord implements AutoCloseable {
   /** The result to report if the command ended now. A dry run has none. */
   private Optional<RunResult> result = Optional.of(RunResult.of(Status.NOT_STARTED));
 
-  private boolean hasStarted;
+  private boolean hasApprovedPlan;
 
   /** The fields that the JSON adds to the result, in the order in which they were recorded. */
   private JsonObject runMetadata = new JsonObject();
 
   /** The saved record of a run with a pause, until {@link #finish} has added the result to it. */
-  private Optional<Path> file = Optional.empty();
+  private Optional<Path> savedFile = Optional.empty();
 
-  public RunRecord(CommandContext context, Operation operation, boolean isPrinted) {
+  public RunRecord(CommandContext context, Operation operation, boolean printsJson) {
     this.context = context;
     this.operation = operation;
-    this.isPrinted = isPrinted;
+    this.printsJson = printsJson;
   }
 
   /**
@@ -62,7 +62,7 @@ public final class RunRecord implements AutoCloseable {
    * standard error, so that standard output has only the JSON.
    */
   public CommandContext textContext() {
-    return isPrinted ? context.withTextOnStandardError() : context;
+    return printsJson ? context.withTextOnStandardError() : context;
   }
 
   public Operation operation() {
@@ -82,7 +82,7 @@ public final class RunRecord implements AutoCloseable {
    * Records who applies an approved plan, and when. It discards the metadata of an earlier plan, so
    * call it before you record this plan's backup or revert command.
    */
-  public void start(TokenStatus token) {
+  public void recordStart(TokenStatus token) {
     runMetadata =
         Json.of(
             "user",
@@ -92,14 +92,14 @@ public final class RunRecord implements AutoCloseable {
             "entityId",
             Optional.of(token.entityId()).filter(id -> !id.isEmpty()),
             "startedAt",
-            now());
+            nowAsText());
     result = Optional.of(RunResult.of(Status.UNFINISHED));
-    hasStarted = true;
+    hasApprovedPlan = true;
   }
 
   /** Returns whether a plan was approved, so that the command may have written to the cluster. */
-  public boolean hasStarted() {
-    return hasStarted;
+  public boolean hasApprovedPlan() {
+    return hasApprovedPlan;
   }
 
   public void recordRevertCommand(String command, Path directory) {
@@ -111,7 +111,7 @@ public final class RunRecord implements AutoCloseable {
   }
 
   /** Makes {@link #hasSentWrites} include this runner's writes, even while it runs. */
-  public void watch(PlanRunner runner) {
+  public void trackWritesOf(PlanRunner runner) {
     runners.add(runner);
   }
 
@@ -128,39 +128,39 @@ public final class RunRecord implements AutoCloseable {
    * command has already written to the cluster. The code that threw the error doesn't know about
    * earlier plans.
    */
-  public ExplainedException correctUnchangedClaim(ExplainedException refusal) {
-    return hasSentWrites() ? UnchangedClaim.correct(refusal) : refusal;
+  public ExplainedException correctUnchangedClaim(ExplainedException error) {
+    return hasSentWrites() ? UnchangedClaim.correct(error) : error;
   }
 
   /**
    * Saves this JSON record next to the pause's backup file. This happens before the pause begins,
    * so that the plan is on disk even if the process is killed.
    */
-  void saveBeside(Path backup) throws ExplainedException {
-    file = Optional.of(Path.of(backup.toString().replaceFirst("[.]snap$", ".json")));
+  void saveNextToBackup(Path backup) throws ExplainedException {
+    savedFile = Optional.of(Path.of(backup.toString().replaceFirst("[.]snap$", ".json")));
     runMetadata.addProperty("backup", backup.toString());
-    JsonFile.write(file.get(), document());
+    JsonFile.write(savedFile.get(), document());
   }
 
-  /** Reverses {@link #saveBeside}, after a pause that wrote nothing to the cluster. */
+  /** Reverses {@link #saveNextToBackup}, after a pause that wrote nothing to the cluster. */
   void deleteFile() throws IOException {
-    Files.deleteIfExists(file.orElseThrow());
-    file = Optional.empty();
+    Files.deleteIfExists(savedFile.orElseThrow());
+    savedFile = Optional.empty();
     runMetadata.remove("backup");
   }
 
   /** Records how the plan ended, and adds that to the saved record if there is one. */
   public void finish(RunResult end) {
     result = Optional.of(end);
-    runMetadata.addProperty("finishedAt", now());
-    file.ifPresent(this::saveResult);
-    file = Optional.empty();
+    runMetadata.addProperty("finishedAt", nowAsText());
+    savedFile.ifPresent(this::saveResult);
+    savedFile = Optional.empty();
   }
 
   private void saveResult(Path json) {
     try {
       JsonFile.write(json, document());
-      textContext().print(describeSaved(json));
+      textContext().print(savedFilesMessage(json));
     } catch (ExplainedException failure) {
       context.warn(
           "Warning: Couldn't save the result to this command's local log file. The data in Vault isn't affected. "
@@ -168,24 +168,25 @@ public final class RunRecord implements AutoCloseable {
     }
   }
 
-  private String describeSaved(Path json) {
+  private String savedFilesMessage(Path json) {
     String stem = json.toString().replaceFirst("[.]json$", "");
     return Path.of(stem + ".snap").toFile().length() > 0
         ? "Saved a backup and a record: " + context.shortPath(Path.of(stem)) + ".{snap,json}"
         : "Saved a record: " + context.shortPath(json);
   }
 
-  private String now() {
+  private String nowAsText() {
     return context.clock().instant().truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
   private JsonObject document() {
     Optional<PlanJson> json = report.map(PlanJson::new);
-    JsonObject document = json.map(PlanJson::plan).orElseGet(() -> PlanJson.empty(operation));
+    JsonObject document =
+        json.map(PlanJson::planDocument).orElseGet(() -> PlanJson.emptyDocument(operation));
     if (result.isPresent()) {
       JsonObject fields =
           json.isPresent()
-              ? json.get().result(result.get())
+              ? json.get().resultJson(result.get())
               : Json.of("status", RecordJson.jsonName(result.get().status()));
       fields.asMap().putAll(runMetadata.asMap());
       document.add("result", fields);
@@ -195,7 +196,7 @@ public final class RunRecord implements AutoCloseable {
 
   @Override
   public void close() {
-    if (isPrinted) {
+    if (printsJson) {
       context.printData(PlanJson.format(document()).strip());
     }
   }

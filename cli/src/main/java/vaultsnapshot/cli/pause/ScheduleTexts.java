@@ -10,11 +10,11 @@ import vaultsnapshot.recovery.pause.PauseSchedule;
 
 /** The warnings about the timing of a pause. */
 public final class ScheduleTexts {
-  private static final int NAMED = 5;
+  private static final int MAX_LISTED_ROLES = 5;
 
   private ScheduleTexts() {}
 
-  static List<String> plan(PauseSchedule schedule) {
+  static List<String> planWarnings(PauseSchedule schedule) {
     List<String> lines = new ArrayList<>();
     if (schedule.network().uploadTime().isEmpty()) {
       lines.add("Uploading the snapshot adds to this downtime: the estimate doesn't include it.");
@@ -22,25 +22,28 @@ public final class ScheduleTexts {
 
     if (schedule.mayLoseWrites()) {
       lines.add(
-          schedule.attempts() == 1
+          schedule.maxAttempts() == 1
               ? "You passed --allow-lost-writes: if Vault writes anything during the downtime, the recovery will overwrite it."
               : "You passed --allow-lost-writes, so writes during the downtime may be lost. The CLI first tries to avoid that, with up to %d attempts and about %s of downtime in total."
-                  .formatted(schedule.attempts(), PlanRenderer.duration(schedule.longestLength())));
+                  .formatted(
+                      schedule.maxAttempts(),
+                      PlanRenderer.formatDuration(schedule.longestDowntime())));
     }
-    Map<String, Long> expiring = schedule.expiries().renewableWithin(schedule.expectedLength());
+    Map<String, Long> expiringByRole =
+        schedule.expiries().countRenewableWithin(schedule.expectedDowntime());
     // Always warn about renewals: Vault Agent can discard a token after a rejected renewal, even if
     // the token would outlast the pause.
     lines.add(
         "Renewals are refused too, so clients such as Vault Agent can lose short-lived tokens.");
-    if (!expiring.isEmpty()) {
-      lines.add(renewals(expiring));
+    if (!expiringByRole.isEmpty()) {
+      lines.add(renewalWarning(expiringByRole));
     }
     if (!schedule.expiries().isComplete()) {
       lines.add(
           "Warning: More leases may expire during the downtime than this plan shows, because the CLI couldn't read all leases.");
     }
     if (schedule.expectsExpiries() && !schedule.canUseCounters()) {
-      lines.add(expirations(schedule));
+      lines.add(expirationWarning(schedule));
     }
     if (schedule.cannotAvoidRotation()) {
       lines.add(
@@ -52,7 +55,7 @@ public final class ScheduleTexts {
     return lines;
   }
 
-  private static String expirations(PauseSchedule schedule) {
+  private static String expirationWarning(PauseSchedule schedule) {
     String effect;
     if (!schedule.wouldAbortEveryAttempt()) {
       effect =
@@ -64,32 +67,34 @@ public final class ScheduleTexts {
       effect =
           ". This plan can't be applied yet: the CLI must confirm that clients have stopped writing, and it can't tell their writes from those expirations.\nTo fix this, ";
     }
-    return "Warning: Tokens or leases may expire during the downtime" + effect + remedy(schedule);
+    return "Warning: Tokens or leases may expire during the downtime"
+        + effect
+        + expirationRemedy(schedule);
   }
 
-  public static String refusal(PauseSchedule schedule) {
+  public static String refusalMessage(PauseSchedule schedule) {
     return """
     The recovery didn't start. Nothing was changed. The CLI must first confirm that clients have stopped writing. Tokens or leases expire constantly on this cluster, so it needs more information from Vault to tell client writes from expirations.
     - To provide that, %s
     - To skip the check and risk losing a write, add --allow-lost-writes.\
     """
-        .formatted(remedy(schedule));
+        .formatted(expirationRemedy(schedule));
   }
 
-  private static String renewals(Map<String, Long> byRole) {
+  private static String renewalWarning(Map<String, Long> countByRole) {
     return "Tokens and leases that may expire because they can't be renewed during the downtime: %d"
-            .formatted(byRole.values().stream().mapToLong(Long::longValue).sum())
-        + byRole.entrySet().stream()
+            .formatted(countByRole.values().stream().mapToLong(Long::longValue).sum())
+        + countByRole.entrySet().stream()
             .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
-            .limit(NAMED)
+            .limit(MAX_LISTED_ROLES)
             .map(role ->
                 "\n  %d issued by %s"
                     .formatted(role.getValue(), Printable.escapeLine(role.getKey())))
             .collect(Collectors.joining())
-        + (byRole.size() > NAMED ? "\n  and more, issued by other roles" : "");
+        + (countByRole.size() > MAX_LISTED_ROLES ? "\n  and more, issued by other roles" : "");
   }
 
-  private static String remedy(PauseSchedule schedule) {
+  private static String expirationRemedy(PauseSchedule schedule) {
     return schedule
         .countersProblem()
         .map(problem ->
@@ -103,6 +108,6 @@ public final class ScheduleTexts {
             })
         .orElseGet(() ->
             "upgrade Vault and let the static role %s rotate once, so that the CLI can read its next rotation time."
-                .formatted(Printable.escapeLine(schedule.unknownRotations().getFirst())));
+                .formatted(Printable.escapeLine(schedule.pathsWithUnknownRotation().getFirst())));
   }
 }

@@ -7,23 +7,23 @@ import vaultsnapshot.core.errors.InvalidInputException;
 
 /** An error message's claim that the command has changed nothing. */
 final class UnchangedClaim {
-  private static final Pattern WORDINGS =
+  private static final Pattern CLAIM_PATTERN =
       Pattern.compile(
           "The cluster was not changed|[Nn]othing was changed|this command changed nothing");
 
   private UnchangedClaim() {}
 
   /** Returns the error with any such claim replaced by a reference to the earlier writes. */
-  static ExplainedException correct(ExplainedException refusal) {
-    Matcher claim = WORDINGS.matcher(refusal.getMessage());
+  static ExplainedException correct(ExplainedException error) {
+    Matcher claim = CLAIM_PATTERN.matcher(error.getMessage());
     if (!claim.find()) {
-      return refusal;
+      return error;
     }
-    String message = claim.replaceAll(found -> replacementFor(found.group()));
+    String message = claim.replaceAll(match -> replacementFor(match.group()));
     // Keep the exception type, which decides the exit code.
-    return refusal instanceof InvalidInputException
+    return error instanceof InvalidInputException
         ? new InvalidInputException(message)
-        : new ExplainedException(message, refusal);
+        : new ExplainedException(message, error);
   }
 
   private static String replacementFor(String claim) {

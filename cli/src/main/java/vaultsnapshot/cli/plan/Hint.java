@@ -9,11 +9,11 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * plan.
  *
  * @param item the row under which it is listed, or empty for the whole plan
- * @param policy a change to a policy that is shown after the text
+ * @param policyDiff a change to a policy that is shown after the text
  */
 public record Hint(
-    Optional<FullPath> item, String text, Optional<FieldDiff.PolicyDocument> policy) {
-  public static Hint ofPlan(String text) {
+    Optional<FullPath> item, String text, Optional<FieldDiff.PolicyDocument> policyDiff) {
+  public static Hint forWholePlan(String text) {
     return new Hint(Optional.empty(), text, Optional.empty());
   }
 

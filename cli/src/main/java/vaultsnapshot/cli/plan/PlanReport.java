@@ -17,13 +17,13 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * A plan with everything that its reader needs to know. The text and the JSON are both rendered
  * from it.
  *
- * @param clusterName the {@code CLUSTER_NAME} under which the cluster's backups are stored, if that
- *     is known for certain
+ * @param clusterName the {@code CLUSTER_NAME_PATTERN} under which the cluster's backups are stored,
+ *     if that is known for certain
  * @param snapshots the snapshot to recover from, and for {@code undo} also the snapshot after the
  *     incident, unless that is the running cluster
- * @param excluded the paths that the user has excluded
- * @param backup whether the run backs up the cluster first; empty if it needs no backup, or for a
- *     saved plan
+ * @param excludedPaths the paths that the user has excluded
+ * @param backupDecision whether the run backs up the cluster first; empty if it needs no backup, or
+ *     for a saved plan
  */
 public record PlanReport(
     Operation operation,
@@ -33,9 +33,9 @@ public record PlanReport(
     TimeWindow window,
     Plan plan,
     Optional<Downtime> downtime,
-    List<FullPath> excluded,
+    List<FullPath> excludedPaths,
     Suggestions suggestions,
-    Optional<Backup> backup,
+    Optional<BackupDecision> backupDecision,
     List<Hint> hints) {
 
   public PlanReport {
@@ -52,7 +52,7 @@ public record PlanReport(
       TimeWindow window,
       Plan plan,
       Optional<Downtime> downtime,
-      List<FullPath> excluded,
+      List<FullPath> excludedPaths,
       Suggestions suggestions) {
     this(
         operation,
@@ -62,14 +62,14 @@ public record PlanReport(
         window,
         plan,
         downtime,
-        excluded,
+        excludedPaths,
         suggestions,
         Optional.empty(),
         List.of());
   }
 
   /** Whether a run that replaces data backs up the cluster, or why it doesn't. */
-  public enum Backup {
+  public enum BackupDecision {
     /** The run will take a backup before its first write. */
     TAKEN,
     /** The user passed {@code --no-backup}. */
@@ -98,12 +98,13 @@ public record PlanReport(
    */
   public record Cluster(String address, String id, String name, String namespace) {
     /**
-     * Returns the {@code CLUSTER_NAME} in a snapshot's S3 key, but only if the snapshot has this
-     * cluster's ID.
+     * Returns the {@code CLUSTER_NAME_PATTERN} in a snapshot's S3 key, but only if the snapshot has
+     * this cluster's ID.
      */
-    public Optional<String> nameIn(SnapshotWithFile stored) throws IOException {
-      return stored.snapshot().clusterId().equals(Optional.of(id))
-          ? stored.file().clusterName()
+    public Optional<String> backupClusterNameOf(SnapshotWithFile storedSnapshot)
+        throws IOException {
+      return storedSnapshot.snapshot().clusterId().equals(Optional.of(id))
+          ? storedSnapshot.file().clusterName()
           : Optional.empty();
     }
   }
@@ -115,20 +116,22 @@ public record PlanReport(
   /** Returns the report of the same run, with more paths listed as excluded. */
   public PlanReport excluding(Collection<FullPath> paths) {
     return copy(
-        Stream.concat(excluded.stream(), paths.stream()).distinct().sorted().toList(),
-        backup,
+        Stream.concat(excludedPaths.stream(), paths.stream()).distinct().sorted().toList(),
+        backupDecision,
         hints);
   }
 
-  public PlanReport withBackup(Optional<Backup> planned) {
-    return copy(excluded, planned, hints);
+  public PlanReport withBackupDecision(Optional<BackupDecision> decision) {
+    return copy(excludedPaths, decision, hints);
   }
 
-  public PlanReport withHints(List<Hint> more) {
-    return copy(excluded, backup, Stream.concat(hints.stream(), more.stream()).toList());
+  public PlanReport withAddedHints(List<Hint> addedHints) {
+    return copy(
+        excludedPaths, backupDecision, Stream.concat(hints.stream(), addedHints.stream()).toList());
   }
 
-  private PlanReport copy(List<FullPath> excluded, Optional<Backup> backup, List<Hint> hints) {
+  private PlanReport copy(
+      List<FullPath> excludedPaths, Optional<BackupDecision> backupDecision, List<Hint> hints) {
     return new PlanReport(
         operation,
         cluster,
@@ -137,13 +140,13 @@ public record PlanReport(
         window,
         plan,
         downtime,
-        excluded,
+        excludedPaths,
         suggestions,
-        backup,
+        backupDecision,
         hints);
   }
 
   public boolean takesBackup() {
-    return backup.equals(Optional.of(Backup.TAKEN));
+    return backupDecision.equals(Optional.of(BackupDecision.TAKEN));
   }
 }

@@ -18,13 +18,13 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
 
 /** Explains why a snapshot lacks some of the requested paths. */
 final class AbsentPaths {
-  private static final int MAX_EXPLAINED = 3;
+  private static final int MAX_EXPLAINED_PATHS = 3;
 
   private final PlanExecution execution;
   private final PlanReport report;
-  private final boolean mayLackNamespace;
-  private boolean areNamed;
-  private boolean areExplained;
+  private final boolean mayNeedNamespaceHint;
+  private boolean hasListedPaths;
+  private boolean hasExplainedPaths;
 
   /**
    * Creates the explanations for one plan.
@@ -34,7 +34,7 @@ final class AbsentPaths {
   AbsentPaths(PlanExecution execution, PlanReport report, boolean hasNamespaces) {
     this.execution = execution;
     this.report = report;
-    this.mayLackNamespace =
+    this.mayNeedNamespaceHint =
         hasNamespaces
             && report.plan().skipped().stream()
                 .noneMatch(skip -> skip.hasReason(ItemProblem.FIELDS_NOT_IN_SNAPSHOT))
@@ -46,42 +46,46 @@ final class AbsentPaths {
    * The items were probably deleted, so on a terminal, hints about possible typos are held back for
    * now.
    */
-  void introduce(Collection<WantedPath> paths) {
+  void reportBeforeSearch(Collection<WantedPath> paths) {
     if (!execution.interaction().isOnTerminal()) {
-      explain(paths);
+      explainOnce(paths);
       return;
     }
-    print(note -> !note.isSpellingHint(), _ -> true);
-    areNamed = true;
+    printReasons(note -> !note.isSpellingHint(), _ -> true);
+    hasListedPaths = true;
   }
 
   /**
    * Explains why the snapshot lacks these paths, with hints about possible typos. Omits anything
    * that was already printed.
    */
-  void explain(Collection<WantedPath> paths) {
-    if (areExplained || paths.isEmpty()) {
+  void explainOnce(Collection<WantedPath> paths) {
+    if (hasExplainedPaths || paths.isEmpty()) {
       return;
     }
-    Set<String> wanted = paths.stream().map(WantedPath::path).collect(Collectors.toSet());
-    print(note -> !areNamed || note.isSpellingHint(), skip -> wanted.contains(skip.path().text()));
-    if (mayLackNamespace) {
+    Set<String> wantedPaths = paths.stream().map(WantedPath::path).collect(Collectors.toSet());
+    printReasons(
+        note -> !hasListedPaths || note.isSpellingHint(),
+        skip -> wantedPaths.contains(skip.path().text()));
+    if (mayNeedNamespaceHint) {
       execution
           .context()
           .inform(
               "If the item is in a namespace, start the path with that namespace, or set VAULT_NAMESPACE.");
     }
-    areExplained = true;
+    hasExplainedPaths = true;
   }
 
-  /** Returns whether {@link #introduce} would only say that the snapshot lacks the paths. */
-  boolean needNoExplanation() {
+  /**
+   * Returns whether {@link #reportBeforeSearch} would only say that the snapshot lacks the paths.
+   */
+  boolean hasOnlyPlainAbsences() {
     return report.plan().skipped().stream()
         .flatMap(skip -> skip.reasons().stream())
         .allMatch(note -> note.isSpellingHint() || note.is(ItemProblem.NOT_IN_SNAPSHOT));
   }
 
-  private void print(Predicate<Note> isShown, Predicate<Skip> isWanted) {
+  private void printReasons(Predicate<Note> isShown, Predicate<Skip> isWanted) {
     List<String> texts =
         report.plan().skipped().stream()
             .filter(skip -> skip.category() == Skip.Category.ABSENT)
@@ -95,15 +99,15 @@ final class AbsentPaths {
             .toList();
     (execution.options().listsAll(execution.context())
             ? texts
-            : new ListLimit(MAX_EXPLAINED).shorten(texts))
+            : new ListLimit(MAX_EXPLAINED_PATHS).shorten(texts))
         .forEach(execution.context()::inform);
     // If backups have stopped, the newest snapshot can be older than the item.
-    if (!texts.isEmpty() && !areNamed && execution.interaction().isOnTerminal()) {
+    if (!texts.isEmpty() && !hasListedPaths && execution.interaction().isOnTerminal()) {
       Instant takenAt = report.snapshots().getFirst().takenAt();
       Instant now = execution.context().clock().instant();
       execution
           .context()
-          .inform("This snapshot is from %s.".formatted(Times.withAge(takenAt, now)));
+          .inform("This snapshot is from %s.".formatted(Times.formatWithAge(takenAt, now)));
     }
   }
 }

@@ -17,91 +17,95 @@ import vaultsnapshot.recovery.recover.NearestNames;
  * Lists the fields in which a KV secret differs from its recovered value, and asks which to
  * recover.
  *
- * @param allNames reads the names in the recovered value, including those that don't differ
+ * @param allNamesReader reads the names in the recovered value, including those that don't differ
  */
-record FieldPicker(CommandContext context, List<FieldDiff> edits, Task<Set<String>> allNames) {
+record FieldPicker(
+    CommandContext context, List<FieldDiff> edits, Task<Set<String>> allNamesReader) {
 
   /** Returns all missing fields without asking. Someone may have added them since the plan. */
-  List<String> allMissing() {
-    List<String> missing = FieldDiff.Edit.ADD.namesIn(edits);
-    if (missing.isEmpty()) {
+  List<String> missingFieldsOrWarn() {
+    List<String> missingFields = FieldDiff.Edit.ADD.namesIn(edits);
+    if (missingFields.isEmpty()) {
       context.warn("No field is missing anymore. The secret has changed since the plan was made.");
     }
-    return missing;
+    return missingFields;
   }
 
   /** Returns the chosen names, or an empty list if the user goes back to the plan. */
-  List<String> ask(String typed) throws IOException, InterruptedException {
-    List<String> missing = FieldDiff.Edit.ADD.namesIn(edits);
-    List<String> offered =
-        Stream.concat(missing.stream(), FieldDiff.Edit.CHANGE.namesIn(edits).stream()).toList();
-    if (offered.isEmpty()) {
+  List<String> askForFields(String typedNames) throws IOException, InterruptedException {
+    List<String> missingFields = FieldDiff.Edit.ADD.namesIn(edits);
+    List<String> offeredFields =
+        Stream.concat(missingFields.stream(), FieldDiff.Edit.CHANGE.namesIn(edits).stream())
+            .toList();
+    if (offeredFields.isEmpty()) {
       context.warn(
           "No field of the recovered value is missing or different, so there is none to choose.");
       return List.of();
     }
-    List<String> names = namesIn(typed, offered);
-    if (!names.isEmpty() && offered.containsAll(names)) {
+    List<String> names = parseFieldNames(typedNames, offeredFields);
+    if (!names.isEmpty() && offeredFields.containsAll(names)) {
       return names;
     }
-    show(offered, missing);
+    printFieldTable(offeredFields, missingFields);
     if (!names.isEmpty()) {
-      warnOfUnknown(names, offered);
+      warnOfUnknownField(names, offeredFields);
     }
     while (true) {
       String answer =
           context.askForLine(
               "Recover which fields? Type their names, or Enter to go back: ", "an answer");
-      names = namesIn(answer, offered);
-      if (offered.containsAll(names)) {
+      names = parseFieldNames(answer, offeredFields);
+      if (offeredFields.containsAll(names)) {
         return names;
       }
       if (answer.matches("(?i)q|quit")) {
         return List.of();
       }
-      warnOfUnknown(names, offered);
+      warnOfUnknownField(names, offeredFields);
     }
   }
 
-  private void show(List<String> offered, List<String> missing) {
-    TextTable table = new TextTable().row("FIELD", "NOW");
-    offered.forEach(name ->
-        table.row(SafeText.word(name), missing.contains(name) ? "missing" : "has another value"));
+  private void printFieldTable(List<String> offeredFields, List<String> missingFields) {
+    TextTable table = new TextTable().addRow("FIELD", "NOW");
+    offeredFields.forEach(name ->
+        table.addRow(
+            SafeText.quote(name), missingFields.contains(name) ? "missing" : "has another value"));
     context.printData(table.text());
-    List<String> added = FieldDiff.Edit.REMOVE.namesIn(edits);
+    List<String> newerFields = FieldDiff.Edit.REMOVE.namesIn(edits);
     context.print(
         "The fields that you don't choose stay as they are now%s."
-            .formatted(added.isEmpty() ? "" : ", including " + SafeText.words(added)));
+            .formatted(
+                newerFields.isEmpty() ? "" : ", including " + SafeText.quoteAndJoin(newerFields)));
   }
 
   /** The warning omits the typed text, because the user may have pasted a secret. */
-  private void warnOfUnknown(List<String> names, List<String> offered)
+  private void warnOfUnknownField(List<String> names, List<String> offeredFields)
       throws IOException, InterruptedException {
-    String unknown =
-        names.stream().filter(name -> !offered.contains(name)).findFirst().orElseThrow();
+    String unknownName =
+        names.stream().filter(name -> !offeredFields.contains(name)).findFirst().orElseThrow();
     // Among only the offered fields, the nearest to "port" could be "password".
-    Set<String> known = new HashSet<>(allNames.run());
-    edits.forEach(field -> known.add(field.name()));
+    Set<String> knownNames = new HashSet<>(allNamesReader.run());
+    edits.forEach(field -> knownNames.add(field.name()));
     context.warn(
         "Name %d of your answer isn't in the list. %s"
             .formatted(
-                names.indexOf(unknown) + 1,
-                known.contains(unknown)
+                names.indexOf(unknownName) + 1,
+                knownNames.contains(unknownName)
                     ? "That field has nothing to recover."
                     : "The nearest field is %s."
-                        .formatted(SafeText.word(NearestNames.nearest(unknown, known)))));
+                        .formatted(SafeText.quote(NearestNames.nearest(unknownName, knownNames)))));
   }
 
   /** Splits an answer at spaces, and at the commas that aren't part of a name. */
-  static List<String> namesIn(String answer, List<String> offered) {
-    List<String> words = PathList.words(answer);
-    if (offered.containsAll(words)) {
+  static List<String> parseFieldNames(String answer, List<String> offeredFields) {
+    List<String> words = PathList.splitPaths(answer);
+    if (offeredFields.containsAll(words)) {
       return words;
     }
     // A plan lists quoted names with commas.
-    return PathList.words(answer.replaceAll("(['\"]),(\\s|$)", "$1 ")).stream()
+    return PathList.splitPaths(answer.replaceAll("(['\"]),(\\s|$)", "$1 ")).stream()
         .flatMap(word ->
-            offered.contains(word)
+            offeredFields.contains(word)
                 ? Stream.of(word)
                 : Stream.of(word.split(",", -1)).filter(name -> !name.isEmpty()))
         .toList();

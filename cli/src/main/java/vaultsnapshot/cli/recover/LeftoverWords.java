@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 import vaultsnapshot.cli.advice.TypedLine;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.context.SecretPath;
+import vaultsnapshot.cli.context.SecretPathConverter;
 import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.SplitTimes;
 import vaultsnapshot.cli.selection.TimeConverter;
@@ -28,68 +28,68 @@ import vaultsnapshot.recovery.recover.model.WantedPath;
  */
 record LeftoverWords(TypedLine line, CommandContext context) {
   private static final byte[] GZIP_MAGIC = {0x1f, (byte) 0x8b};
-  private static final String EXCLUDE = "--exclude";
-  private static final String SNAPSHOT = "--snapshot";
+  private static final String EXCLUDE_OPTION = "--exclude";
+  private static final String SNAPSHOT_OPTION = "--snapshot";
 
   /** Returns the path that a word selects, relative to the user's namespace. */
   WantedPath pathAt(int index) {
-    return WantedPath.of(new SecretPath().convert(line.word(index)));
+    return WantedPath.of(new SecretPathConverter().convert(line.word(index)));
   }
 
   /**
    * Fails for {@code secret/app/ --exclude secret/app/a secret/app/b}, which would recover {@code
    * b}. As a PATH, that word adds nothing, so it was meant as another exclusion.
    *
-   * @param listed the paths of the {@code --paths} file
+   * @param pathsFromFile the paths of the {@code --paths} file
    */
-  void refuseSecondExclusion(List<WantedPath> listed) throws InvalidInputException {
-    List<Integer> paths = line.positionals();
-    for (int first : paths) {
-      if (!line.belongsTo(first - 1, EXCLUDE)) {
+  void requireOnePathPerExclude(List<WantedPath> pathsFromFile) throws InvalidInputException {
+    List<Integer> pathIndexes = line.positionalIndexes();
+    for (int firstIndex : pathIndexes) {
+      if (!line.belongsTo(firstIndex - 1, EXCLUDE_OPTION)) {
         continue;
       }
-      int end = first;
-      while (paths.contains(end) && isSelectedAnyway(end, listed)) {
+      int end = firstIndex;
+      while (pathIndexes.contains(end) && isCoveredByOtherPath(end, pathsFromFile)) {
         end++;
       }
-      if (end > first) {
-        throw excluding(first, end)
-            .suggestAfter(
+      if (end > firstIndex) {
+        throw lineWithExcludes(firstIndex, end)
+            .errorWithSuggestion(
                 "%s would be recovered, because --exclude takes only one path. Repeat --exclude for each path."
-                    .formatted(line.quote(first)),
+                    .formatted(line.quotedWord(firstIndex)),
                 context);
       }
     }
   }
 
-  private boolean isSelectedAnyway(int index, List<WantedPath> listed) {
+  private boolean isCoveredByOtherPath(int index, List<WantedPath> pathsFromFile) {
     WantedPath path = pathAt(index);
     // A line that only moves a mount back selects none of its items.
-    return listed.stream().anyMatch(other -> !other.onlyPlace() && other.contains(path))
-        || line.positionals().stream()
+    return pathsFromFile.stream().anyMatch(other -> !other.onlyPlace() && other.contains(path))
+        || line.positionalIndexes().stream()
             .anyMatch(other -> other != index && pathAt(other).contains(path));
   }
 
-  private TypedLine excluding(int first, int end) {
-    TypedLine meant = line;
-    for (int index = end - 1; index >= first; index--) {
-      meant = meant.insert(index, EXCLUDE);
+  private TypedLine lineWithExcludes(int firstIndex, int end) {
+    TypedLine correctedLine = line;
+    for (int index = end - 1; index >= firstIndex; index--) {
+      correctedLine = correctedLine.insert(index, EXCLUDE_OPTION);
     }
-    return meant;
+    return correctedLine;
   }
 
   /** Returns whether a word is so unlike a path that reading snapshots for it isn't worthwhile. */
-  boolean isPlainlyLeftover(int index) {
+  boolean isObviouslyLeftover(int index) {
     String word = line.word(index);
     boolean hasClockTime = word.contains(":") && (isTime(word) || SplitTimes.isZone(word));
     return hasClockTime
         || continuesSnapshotTime(index)
         || isSnapshotLocation(word)
-        || isValueOfFlag(index);
+        || isBooleanAfterFlag(index);
   }
 
   private boolean continuesSnapshotTime(int index) {
-    return line.belongsTo(index - 1, SNAPSHOT) && SplitTimes.isSecondHalf(line, index);
+    return line.belongsTo(index - 1, SNAPSHOT_OPTION) && SplitTimes.isSecondHalf(line, index);
   }
 
   /**
@@ -107,7 +107,7 @@ record LeftoverWords(TypedLine line, CommandContext context) {
         // Text from a web page has typographic dashes, and no-break spaces that don't split words.
         || word.matches("(?s)[\\p{Z}\\p{Pd}\\u2212].*|.*\\p{Z}--\\w.*")
         || SplitTimes.isZone(word)
-        || namesSnapshot(word);
+        || looksLikeSnapshotName(word);
   }
 
   private static boolean isTime(String word) {
@@ -116,21 +116,21 @@ record LeftoverWords(TypedLine line, CommandContext context) {
         || TimeConverter.parseAge(word).isPresent();
   }
 
-  private boolean isValueOfFlag(int index) {
+  private boolean isBooleanAfterFlag(int index) {
     return line.word(index).matches("(?i)true|false")
         && line.option(line.wordBefore(index))
             .filter(option -> option.arity().max() == 0)
             .isPresent();
   }
 
-  private static boolean namesSnapshot(String word) {
+  private static boolean looksLikeSnapshotName(String word) {
     return word.matches("(?s)s3://.*|.*\\.snap(shot)?(\\.gz)?|newest|latest")
         || SnapshotName.clusterOf(word + ".snap").isPresent()
         || isGzippedFile(word);
   }
 
   private static boolean isGzippedFile(String word) {
-    Optional<Path> file = SnapshotFile.find(word);
+    Optional<Path> file = SnapshotFile.findPath(word);
     if (file.isEmpty()) {
       return false;
     }
@@ -142,54 +142,59 @@ record LeftoverWords(TypedLine line, CommandContext context) {
   }
 
   /** Returns the refusal of a word that continues the PATH before it, after a stray space. */
-  InvalidInputException refusalOfSplitPath(int index, String whole) {
-    return line.replace(index - 1, index, whole)
-        .suggestAfter(
-            "The space before %s splits a path into two.".formatted(line.quote(index)), context);
+  InvalidInputException splitPathError(int index, String joinedPath) {
+    return line.replace(index - 1, index, joinedPath)
+        .errorWithSuggestion(
+            "The space before %s splits a path into two.".formatted(line.quotedWord(index)),
+            context);
   }
 
   /** Returns the refusal of a word that is no path, with the best guess at what it is. */
-  InvalidInputException refusalOf(int index) {
+  InvalidInputException leftoverWordError(int index) {
     String word = line.word(index);
-    String misread = line.quote(index) + " is read as a PATH";
-    if (isValueOfFlag(index)) {
+    String messageStart = line.quotedWord(index) + " is read as a PATH";
+    if (isBooleanAfterFlag(index)) {
       String flag = line.wordBefore(index);
       return line.replace(index - 1, index, flag + "=" + word.toLowerCase(Locale.ROOT))
-          .suggestAfter(misread + ", because %s takes no separate value.".formatted(flag), context);
+          .errorWithSuggestion(
+              messageStart + ", because %s takes no separate value.".formatted(flag), context);
     }
     if (continuesSnapshotTime(index)) {
-      return new InvalidInputException(SplitTimes.find(line, context).orElseThrow());
+      return new InvalidInputException(SplitTimes.findRefusalMessage(line, context).orElseThrow());
     }
-    boolean lacksSnapshotOption = line.without(SNAPSHOT).equals(line);
-    if (lacksSnapshotOption && (isTime(word) || namesSnapshot(word))) {
+    boolean lacksSnapshotOption = line.withoutOption(SNAPSHOT_OPTION).equals(line);
+    if (lacksSnapshotOption && (isTime(word) || looksLikeSnapshotName(word))) {
       int start = SplitTimes.isSecondHalf(line, index) ? index - 1 : index;
-      return SplitTimes.join(line.insert(start, SNAPSHOT))
-          .suggestAfter(misread + ". A snapshot or its time needs --snapshot.", context);
+      return SplitTimes.joinAll(line.insert(start, SNAPSHOT_OPTION))
+          .errorWithSuggestion(
+              messageStart + ". A snapshot or its time needs --snapshot.", context);
     }
     String option = "--" + word.replaceFirst("^--", "");
     if (line.option(option).isPresent()) {
-      int first = line.wordBefore(index).equals("--") ? index - 1 : index;
-      return line.replace(first, index, option)
-          .suggestAfter(misread + ", not as an option.", context);
+      int firstIndex = line.wordBefore(index).equals("--") ? index - 1 : index;
+      return line.replace(firstIndex, index, option)
+          .errorWithSuggestion(messageStart + ", not as an option.", context);
     }
-    if (line.belongsTo(index - 1, SNAPSHOT) && mayQualifyTime(word)) {
+    if (line.belongsTo(index - 1, SNAPSHOT_OPTION) && mayBePartOfTime(word)) {
       // Without this word, the line would select another time than the user meant.
       return new InvalidInputException(
-          misread
+          messageStart
               + ". Type the snapshot's time as one word, with 24 hours and an offset, as in 2026-11-22T14:00+01:00.");
     }
     String labelAdvice =
         lacksSnapshotOption ? " If it is a snapshot's label, put --snapshot before it." : "";
     // The line without the word may be broader than intended, so it is only offered as a dry run.
     return new InvalidInputException(
-        misread
+        messageStart
             + ", but neither the snapshot nor the cluster has it. If it is a mount, end it with a slash."
             + labelAdvice
-            + line.remove(index).asDryRun().suggest("To see the plan without it, run:", context));
+            + line.remove(index)
+                .asDryRun()
+                .suggestionText("To see the plan without it, run:", context));
   }
 
   /** Returns whether a word could be a part of a time, such as 9:30pm, CEST or PM. */
-  private static boolean mayQualifyTime(String word) {
+  private static boolean mayBePartOfTime(String word) {
     return word.matches("[+-]?\\d.*|[A-Z]{1,5}([+-].*)?|[ap]m|utc") || SplitTimes.isZone(word);
   }
 }

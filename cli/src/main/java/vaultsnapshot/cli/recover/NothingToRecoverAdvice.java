@@ -33,30 +33,32 @@ final class NothingToRecoverAdvice {
       SnapshotRecovery recovery, SingleSecret secret, RecoveryRequest request)
       throws IOException, InterruptedException {
     try {
-      if (recovery.execution().saved().isPresent()
+      if (recovery.execution().savedPlan().isPresent()
           || recovery.execution().backupDecider().tokenMayRunOutOfUses()
-          || secret.inCluster().isEmpty()) {
+          || secret.findInCluster().isEmpty()) {
         return;
       }
-      LiveSecretReader live = secret.inCluster().orElseThrow();
-      List<KvVersion> versions = live.versions();
+      LiveSecretReader liveReader = secret.findInCluster().orElseThrow();
+      List<KvVersion> versions = liveReader.listVersions();
       // After a deletion, the deleted version is the wanted one, and the previous one is retired.
       if (versions.stream().noneMatch(version -> version.isCurrent() && version.isReadable())) {
         return;
       }
-      Optional<KvVersion> previous = findPrevious(versions, secret, request);
-      if (previous.isEmpty()) {
+      Optional<KvVersion> previousVersion = findPreviousVersion(versions, secret, request);
+      if (previousVersion.isEmpty()) {
         return;
       }
       String advice =
           "If the current value is wrong, Vault still has version %d (written %s UTC). To see its plan, run:"
-              .formatted(previous.get().number(), Times.inUtc(previous.get().writtenAt()));
+              .formatted(
+                  previousVersion.get().number(),
+                  Times.formatWithoutZone(previousVersion.get().writtenAt()));
       recovery
           .access()
-          .commands()
+          .commandRenderer()
           .render(
               SuggestedRecover.ofLiveVersion(
-                  request.forItemAt(live.path()).withLiveVersion(previous.get())))
+                  request.forItemAt(liveReader.path()).withLiveVersion(previousVersion.get())))
           .map(advice::concat)
           .ifPresent(recovery.context()::inform);
     } catch (ExplainedException unreadable) {
@@ -64,7 +66,7 @@ final class NothingToRecoverAdvice {
     }
   }
 
-  private static Optional<KvVersion> findPrevious(
+  private static Optional<KvVersion> findPreviousVersion(
       List<KvVersion> versions, SingleSecret secret, RecoveryRequest request)
       throws IOException, InterruptedException {
     SecretChoice choice = request.secretChoice();
@@ -73,7 +75,7 @@ final class NothingToRecoverAdvice {
           && !version.isCurrent()
           && (!choice.isLimitedToFields()
               || choice
-                  .missingFrom(secret.wholeValueFor(request.withLiveVersion(version)))
+                  .fieldsMissingFrom(secret.readWholeValue(request.withLiveVersion(version)))
                   .isEmpty())) {
         return Optional.of(version);
       }
@@ -85,7 +87,7 @@ final class NothingToRecoverAdvice {
   static void suggestSeparateFields(
       SnapshotRecovery recovery, SingleSecret secret, RecoveryRequest request, RunResult result)
       throws IOException, InterruptedException {
-    List<String> lists =
+    List<String> namesWithCommas =
         result.remaining().stream()
             .flatMap(skip -> skip.reasons().stream())
             .filter(note ->
@@ -94,32 +96,36 @@ final class NothingToRecoverAdvice {
             .flatMap(note -> note.values().stream())
             .filter(name -> name.contains(","))
             .toList();
-    if (lists.isEmpty()) {
+    if (namesWithCommas.isEmpty()) {
       return;
     }
     List<String> names =
         request.secretChoice().fields().stream()
             .flatMap(name ->
-                lists.contains(name) ? Stream.of(name.split("\\s*,\\s*", -1)) : Stream.of(name))
+                namesWithCommas.contains(name)
+                    ? Stream.of(name.split("\\s*,\\s*", -1))
+                    : Stream.of(name))
             .filter(name -> !name.isEmpty())
             .distinct()
             .toList();
-    boolean allExist =
+    boolean allFieldsExist =
         !names.isEmpty()
             && Task.runOrEmptyOnPermanentFailure(
-                    () -> secret.wholeValueFor(request).keySet().containsAll(names))
+                    () -> secret.readWholeValue(request).keySet().containsAll(names))
                 .orElse(false);
     String options =
-        names.stream().map(name -> " --field " + SafeText.word(name)).collect(Collectors.joining());
+        names.stream()
+            .map(name -> " --field " + SafeText.quote(name))
+            .collect(Collectors.joining());
     recovery
         .context()
         .warnOnce(
             "--field takes one name, so repeat it for each field"
-                + (allExist ? ":" + options : "."));
+                + (allFieldsExist ? ":" + options : "."));
   }
 
   /** Reports that a search skipped all of its snapshots. */
-  static void reportUnsearched(SnapshotRecovery recovery) {
+  static void reportAllSnapshotsSkipped(SnapshotRecovery recovery) {
     recovery
         .context()
         .printError(
@@ -129,13 +135,14 @@ final class NothingToRecoverAdvice {
   }
 
   /** Suggests a snapshot that a search skipped for its keys or cluster ID. */
-  static void suggestSkipped(SnapshotRecovery recovery, RecoveryRequest request, String location) {
+  static void suggestSkippedSnapshot(
+      SnapshotRecovery recovery, RecoveryRequest request, String location) {
     String remedy =
         SuggestedRecover.of(RecoverArguments.of(request), location, Set.of())
-            .withFlags()
-            .flatMap(recovery.access().commands()::render)
+            .withAddedFlags()
+            .flatMap(recovery.access().commandRenderer()::render)
             .map("run:"::concat)
-            .orElse("add --snapshot " + SafeText.word(location));
+            .orElse("add --snapshot " + SafeText.quote(location));
     recovery
         .context()
         .inform(

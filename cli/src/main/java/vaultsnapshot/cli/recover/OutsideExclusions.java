@@ -19,22 +19,22 @@ import vaultsnapshot.recovery.recover.model.RecoveryRequest;
  * {@code vault secrets move old new}.
  */
 final class OutsideExclusions {
-  private final Set<String> unexplained;
+  private final Set<String> unexplainedPaths;
 
   private OutsideExclusions(Collection<String> paths) {
-    this.unexplained = new HashSet<>(paths);
+    this.unexplainedPaths = new HashSet<>(paths);
   }
 
   /** Fails if the cluster alone shows a mistake. A saved plan's exclusions were already checked. */
-  static OutsideExclusions checkAgainstCluster(RecoveryRequest request, Interaction mode)
+  static OutsideExclusions checkAgainstCluster(RecoveryRequest request, Interaction interaction)
       throws IOException, InterruptedException {
-    if (mode.appliesSavedPlan()) {
+    if (interaction.appliesSavedPlan()) {
       return new OutsideExclusions(List.of());
     }
     if (MovedExclusions.hasInvalidExclusion(request)) {
       throw RecoverArguments.exclusionOutsidePathsError();
     }
-    return new OutsideExclusions(MovedExclusions.candidates(request));
+    return new OutsideExclusions(MovedExclusions.exclusionsOutsideSelection(request));
   }
 
   /**
@@ -42,11 +42,11 @@ final class OutsideExclusions {
    */
   void requireExplainedBy(PlannedRecover plan) throws InvalidInputException {
     // Planning replaces an exclusion in a moved mount with its path in the snapshot.
-    unexplained.retainAll(plan.request().selection().excluded());
-    RecoveryPlan details = plan.details();
+    unexplainedPaths.retainAll(plan.request().selection().exclusions());
+    RecoveryPlan details = plan.recoveryPlan();
     // The move may be older than a snapshot that lacks the paths, so a search can still explain it.
     boolean lacksAllPaths = details.absentPaths().containsAll(details.selectedPaths());
-    if (!unexplained.isEmpty() && !lacksAllPaths) {
+    if (!unexplainedPaths.isEmpty() && !lacksAllPaths) {
       throw RecoverArguments.exclusionOutsidePathsError();
     }
   }

@@ -25,13 +25,13 @@ import vaultsnapshot.recovery.write.api.LiveMounts;
 import vaultsnapshot.recovery.write.api.LiveSecretReader;
 
 /** Offers to recover the items that the user's URLs, API endpoints and policy globs mean. */
-record PathCorrectionOffer(ClusterAccess access, Interaction mode, RecoveryRequest request) {
+record PathCorrectionOffer(ClusterAccess access, Interaction interaction, RecoveryRequest request) {
   /**
    * Returns the request with the corrections that the user has accepted. Corrections that can't be
    * offered are only named.
    */
   RecoveryRequest ask(OpenSnapshot snapshot) throws IOException, InterruptedException {
-    return mode.appliesSavedPlan()
+    return interaction.appliesSavedPlan()
         ? request
         : offer(
             PathCorrections.findCorrections(snapshot, access.context().namespace(), typedPaths()));
@@ -40,30 +40,30 @@ record PathCorrectionOffer(ClusterAccess access, Interaction mode, RecoveryReque
   /**
    * Does the same for one KV v2 secret, with the running cluster's mounts.
    *
-   * @param asTyped the place that the typed path names, if that is in a KV v2 engine
+   * @param secretAtTypedPath the place that the typed path names, if that is in a KV v2 engine
    */
-  RecoveryRequest askWithoutSnapshot(Optional<LiveSecretReader> asTyped)
+  RecoveryRequest askWithoutSnapshot(Optional<LiveSecretReader> secretAtTypedPath)
       throws IOException, InterruptedException {
-    if (mode.appliesSavedPlan()) {
+    if (interaction.appliesSavedPlan()) {
       return request;
     }
     String namespace = access.context().namespace();
-    Map<String, String> kinds = new HashMap<>();
-    (asTyped.isPresent()
-            ? List.of(asTyped.get().engine())
+    Map<String, String> typesByMount = new HashMap<>();
+    (secretAtTypedPath.isPresent()
+            ? List.of(secretAtTypedPath.get().engine())
             : new LiveMounts(request.api()).list(namespace))
         .stream()
             .filter(LiveMount::isVersioned)
-            .forEach(engine -> kinds.put(engine.fullPath(), engine.typeAndVersion()));
+            .forEach(engine -> typesByMount.put(engine.fullPath(), engine.typeAndVersion()));
     List<PathCorrection> corrections =
-        PathCorrections.correctKvPath(kinds, namespace, typedPaths().getFirst())
-            .filter(each -> !each.correctedPath().isPrefix())
+        PathCorrections.correctKvPath(typesByMount, namespace, typedPaths().getFirst())
+            .filter(correction -> !correction.correctedPath().isPrefix())
             .stream()
             .toList();
     // A secret with exactly the typed name wins.
     if (corrections.isEmpty()
-        || (asTyped.isPresent()
-            && !Task.runOrEmptyOnPermanentFailure(asTyped.get()::versions)
+        || (secretAtTypedPath.isPresent()
+            && !Task.runOrEmptyOnPermanentFailure(secretAtTypedPath.get()::listVersions)
                 .orElse(List.of())
                 .isEmpty())) {
       return request;
@@ -81,46 +81,46 @@ record PathCorrectionOffer(ClusterAccess access, Interaction mode, RecoveryReque
       throws IOException, InterruptedException {
     CommandContext context = access.context();
     warnAboutOtherHosts(typedPaths());
-    Map<String, String> meant = new LinkedHashMap<>();
-    for (PathCorrection each : corrections) {
-      if (each.kind() == PathCorrection.Kind.SSH_CA) {
+    Map<String, String> correctedPaths = new LinkedHashMap<>();
+    for (PathCorrection correction : corrections) {
+      if (correction.kind() == PathCorrection.Kind.SSH_CA) {
         continue; // The plan refuses this path, and suggests an undo.
       }
-      if (canOffer(each)) {
-        meant.put(each.typedPath(), each.correctedPath().text());
+      if (canOffer(correction)) {
+        correctedPaths.put(correction.typedPath(), correction.correctedPath().text());
       } else {
-        context.inform(each.advice(context.namespace()));
+        context.inform(correction.advice(context.namespace()));
       }
     }
-    List<String> shown =
-        meant.values().stream()
+    List<String> displayPaths =
+        correctedPaths.values().stream()
             .distinct()
             .map(request::displayPath)
             .map(Printable::shellWord)
             .toList();
-    if (meant.isEmpty()
-        || !context.confirms(
+    if (correctedPaths.isEmpty()
+        || !context.askYesOrNo(
             "This command takes an item's own path, not its form in a URL, policy or API request.\nContinue with %s?"
-                .formatted(InputProblems.joinFirstTen(shown, ", ")))) {
+                .formatted(InputProblems.joinFirstTen(displayPaths, ", ")))) {
       return request;
     }
     return new RecoveryRequest(
         request.api(),
-        replace(request.selection(), meant),
-        replace(request.commandLineSelection(), meant),
-        replace(request.oldCredentials(), meant),
+        applyCorrections(request.selection(), correctedPaths),
+        applyCorrections(request.commandLineSelection(), correctedPaths),
+        applyCorrections(request.oldCredentialsSelection(), correctedPaths),
         request.version(),
         request.options(),
         request.secretChoice());
   }
 
-  private void warnAboutOtherHosts(List<String> typed) {
-    List<URI> own = access.vault().addresses();
-    typed.stream()
+  private void warnAboutOtherHosts(List<String> paths) {
+    List<URI> vaultAddresses = access.vault().addresses();
+    paths.stream()
         .flatMap(path -> VaultUrl.parse(path).stream())
         .map(VaultUrl::host)
         .distinct()
-        .filter(host -> own.stream().map(URI::getHost).noneMatch(host::equalsIgnoreCase))
+        .filter(host -> vaultAddresses.stream().map(URI::getHost).noneMatch(host::equalsIgnoreCase))
         .forEach(host ->
             access
                 .context()
@@ -131,7 +131,8 @@ record PathCorrectionOffer(ClusterAccess access, Interaction mode, RecoveryReque
 
   private boolean canOffer(PathCorrection correction) {
     // An exclusion in the same form as the typed path would no longer match anything.
-    if (!mode.allows(Interaction.Question.FIX_PATH) || !request.selection().excluded().isEmpty()) {
+    if (!interaction.allows(Interaction.Question.FIX_PATH)
+        || !request.selection().exclusions().isEmpty()) {
       return false;
     }
     if (correction.kind() == PathCorrection.Kind.KV_API_PATH) {
@@ -139,20 +140,20 @@ record PathCorrectionOffer(ClusterAccess access, Interaction mode, RecoveryReque
     }
     // The other corrections can change the last segment, from which --to may have derived its
     // target, or select a whole prefix, which nobody would review with --yes or --confirm.
-    return !mode.hasYesOption()
-        && !mode.hasConfirmOption()
+    return !interaction.hasYesOption()
+        && !interaction.hasConfirmOption()
         && correction.isReachableFrom(request.api().namespace())
         && request.commandLineSelection().paths().stream().noneMatch(WantedPath::hasOtherTarget)
         && !((request.version().isPresent() || request.secretChoice().isLimitedToFields())
             && correction.correctedPath().isPrefix());
   }
 
-  private Selection replace(Selection selection, Map<String, String> meant) {
-    return selection.with(
+  private Selection applyCorrections(Selection selection, Map<String, String> correctedPaths) {
+    return selection.withPaths(
         selection.paths().stream()
             .map(path ->
                 path.withSourcePath(
-                    meant.getOrDefault(request.displayPath(path.path()), path.path())))
+                    correctedPaths.getOrDefault(request.displayPath(path.path()), path.path())))
             .toList());
   }
 }

@@ -31,10 +31,10 @@ record PlanInReview(
   record Unseen() implements Stage {}
 
   /** The user has chosen {@code [o]lder} instead. */
-  record Skipped(Answer.Older answer) implements Stage {}
+  record Skipped(Answer.OlderSearch answer) implements Stage {}
 
   /** The plan is empty, and a question summarizes it. It is shown unless a search finds another. */
-  record Postponed(Outcome outcome, ApprovalPrompt view) implements Stage {}
+  record Postponed(Outcome outcome, ApprovalPrompt prompt) implements Stage {}
 
   record Ended(Outcome outcome) implements Stage {}
 
@@ -51,21 +51,21 @@ record PlanInReview(
     };
   }
 
-  PlanInReview withStage(Stage next) {
-    return new PlanInReview(plan, secret, changeTimeHints, laterEdits, isOldest, next);
+  PlanInReview withStage(Stage newStage) {
+    return new PlanInReview(plan, secret, changeTimeHints, laterEdits, isOldest, newStage);
   }
 
   /** Replaces the plan with another from the same snapshot. */
-  PlanInReview withPlan(SnapshotPlan other) {
-    return new PlanInReview(other, secret, changeTimeHints, laterEdits, isOldest, stage);
+  PlanInReview withPlan(SnapshotPlan newPlan) {
+    return new PlanInReview(newPlan, secret, changeTimeHints, laterEdits, isOldest, stage);
   }
 
-  PlanInReview withSecret(Optional<SingleSecret> named) {
-    return new PlanInReview(plan, named, changeTimeHints, laterEdits, isOldest, stage);
+  PlanInReview withSecret(Optional<SingleSecret> newSecret) {
+    return new PlanInReview(plan, newSecret, changeTimeHints, laterEdits, isOldest, stage);
   }
 
-  PlanInReview withChangeTimeHints(List<Hint> time) {
-    return new PlanInReview(plan, secret, time, laterEdits, isOldest, stage);
+  PlanInReview withChangeTimeHints(List<Hint> hints) {
+    return new PlanInReview(plan, secret, hints, laterEdits, isOldest, stage);
   }
 
   PlanInReview withLaterEdits(LaterEdits edits) {

@@ -12,14 +12,14 @@ import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 /**
  * Shows progress and warnings while {@code recover} compares a snapshot with the running cluster.
  *
- * @param counts whether to show how many items have been compared. It is false during a search of
- *     older snapshots, which has its own progress line
+ * @param showsCount whether to show how many items have been compared. It is false during a search
+ *     of older snapshots, which has its own progress line
  */
-record RecoverProgress(CommandContext context, TemporarySnapshot file, boolean counts)
+record RecoverProgress(CommandContext context, TemporarySnapshot file, boolean showsCount)
     implements PlannedRecover.Listener {
   @Override
   public IntConsumer onComparing() {
-    return counts ? file.startEntryProgress("Comparing", Optional.empty()) : _ -> {};
+    return showsCount ? file.startEntryProgress("Comparing", Optional.empty()) : _ -> {};
   }
 
   @Override
@@ -28,7 +28,7 @@ record RecoverProgress(CommandContext context, TemporarySnapshot file, boolean c
   }
 
   @Override
-  public void foundDamage(List<DamagedRecord> records) {
-    context.warn(DamageWarning.ofSnapshot(file.location(), records));
+  public void onDamageFound(List<DamagedRecord> records) {
+    context.warn(DamageWarning.messageForSnapshot(file.location(), records));
   }
 }

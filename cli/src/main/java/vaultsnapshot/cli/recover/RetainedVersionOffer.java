@@ -52,55 +52,56 @@ record RetainedVersionOffer(
    *
    * @param request the request, with any fields that the user has chosen
    */
-  record NeedsKeys(RecoveryRequest request, Optional<Answer.Older> older) implements Outcome {}
+  record NeedsKeys(RecoveryRequest request, Optional<Answer.OlderSearch> olderAnswer)
+      implements Outcome {}
 
-  RetainedVersionOffer with(RecoveryRequest other) {
-    return new RetainedVersionOffer(recovery, other, file, takenAt);
+  RetainedVersionOffer withRequest(RecoveryRequest newRequest) {
+    return new RetainedVersionOffer(recovery, newRequest, file, takenAt);
   }
 
   /**
    * Offers to roll back to the KV version that Vault still has, and does so if the user accepts.
    */
-  Outcome offer(Optional<Choice> older) throws IOException, InterruptedException {
+  Outcome offer(Optional<Choice> olderChoice) throws IOException, InterruptedException {
     NeedsKeys needsKeys = new NeedsKeys(request, Optional.empty());
     if (!recovery.execution().allows(Question.HELD_VERSION)
         || request.commandLineSelection().paths().isEmpty()) {
       return needsKeys;
     }
-    Optional<RetainedVersion> retained = find();
-    Optional<WritePlan> write =
-        retained.isEmpty()
+    Optional<RetainedVersion> retainedVersion = findRetainedVersion();
+    Optional<WritePlan> writePlan =
+        retainedVersion.isEmpty()
             ? Optional.empty()
-            : Task.runOrEmptyOnPermanentFailure(() -> plan(retained.get()))
+            : Task.runOrEmptyOnPermanentFailure(() -> planIfExact(retainedVersion.get()))
                 .orElse(Optional.empty());
-    if (write.isEmpty()) {
+    if (writePlan.isEmpty()) {
       return needsKeys;
     }
     PlanExecution execution = recovery.execution();
-    SingleSecret secret = SingleSecret.of(retained.orElseThrow().secretReader());
+    SingleSecret secret = SingleSecret.of(retainedVersion.orElseThrow().secretReader());
     Plan plan =
-        write
+        writePlan
             .get()
             .plan()
             .withNotices(
                 request.secretChoice().isLimitedToFields()
-                    ? List.of(retained.orElseThrow().caveat())
+                    ? List.of(retainedVersion.orElseThrow().chosenByDateNotice())
                     : List.of());
     SecretMenu.Offer offer =
         new SecretMenu(
                 execution,
                 Optional.of(secret).filter(_ -> request.isForOneItem()),
-                request.withLiveVersion(retained.orElseThrow().version()))
+                request.withLiveVersion(retainedVersion.orElseThrow().version()))
             .offerFor(plan)
-            .and(older);
-    PlanReport report = execution.withBackupAndHints(report(plan)).withHints(offer.hints());
+            .withChoice(olderChoice);
+    PlanReport report = execution.withBackupAndHints(report(plan)).withAddedHints(offer.hints());
     return switch (ask(report, new Menu(recovery.context(), offer.choices()))) {
-      case Answer.ChosenFields fields -> with(fields.applyTo(request)).offer(older);
+      case Answer.ChosenFields fields -> withRequest(fields.applyTo(request)).offer(olderChoice);
       case Answer.Version version ->
           new Ended(
               new VersionRecovery(recovery, secret, Optional.empty()).recover(version.request()));
-      case Answer.Older search -> new NeedsKeys(request, Optional.of(search));
-      case Answer.Plain.YES -> new Ended(execution.apply(write.get(), report));
+      case Answer.OlderSearch olderAnswer -> new NeedsKeys(request, Optional.of(olderAnswer));
+      case Answer.Plain.YES -> new Ended(execution.apply(writePlan.get(), report));
       case Answer.Plain.NO -> needsKeys;
       case Answer.Plain _ ->
           new Ended(execution.finish(report, RunResult.of(RunResult.Status.CANCELLED)));
@@ -108,14 +109,14 @@ record RetainedVersionOffer(
   }
 
   /** Returns nothing if only the snapshot can provide the exact value. */
-  private Optional<WritePlan> plan(RetainedVersion retained)
+  private Optional<WritePlan> planIfExact(RetainedVersion retainedVersion)
       throws IOException, InterruptedException {
     if (!request.secretChoice().isLimitedToFields()) {
-      return retained.plan();
+      return retainedVersion.plan();
     }
     PlannedLiveVersion run =
         PlannedLiveVersion.planFor(
-            request.withLiveVersion(retained.version()), retained.secretReader());
+            request.withLiveVersion(retainedVersion.version()), retainedVersion.secretReader());
     boolean isExact =
         run.plan().changes().stream()
             .flatMap(change -> change.notes().stream())
@@ -128,7 +129,7 @@ record RetainedVersionOffer(
 
     CommandContext context = recovery.context();
     List<Line> plan =
-        PlanRenderer.of(report, context, context.outputMode().withoutDetails()).unshortened();
+        PlanRenderer.of(report, context, context.outputMode().withoutDetails()).renderUnshortened();
     context.printPlan(plan);
     PlanRecap recap = new PlanRecap(report, context.layouts().out(), context.clock().instant());
     if (recap.isNeededAfter(
@@ -145,20 +146,22 @@ record RetainedVersionOffer(
    * Prints the {@code vault kv} commands that bring back the secret's old version, if the running
    * cluster still has it.
    */
-  void advise() throws IOException, InterruptedException {
-    Optional<RetainedVersion> retained = find();
-    if (retained.isPresent() && request.secretChoice().isLimitedToFields()) {
-      adviseFields(retained.get());
-    } else if (retained.isPresent()) {
+  void printRollbackAdvice() throws IOException, InterruptedException {
+    Optional<RetainedVersion> retainedVersion = findRetainedVersion();
+    if (retainedVersion.isPresent() && request.secretChoice().isLimitedToFields()) {
+      printFieldsAdvice(retainedVersion.get());
+    } else if (retainedVersion.isPresent()) {
       String name = request.displayPath(path().text());
-      retained
+      retainedVersion
           .get()
           .laterWritesWarning()
-          .forEach(writes ->
+          .forEach(warning ->
               recovery
                   .context()
-                  .warn("Warning: %s %s if you roll it back.".formatted(name, textOf(writes))));
-      recovery.context().print(name + ": Nothing was changed. " + textOf(retained.get().advice()));
+                  .warn("Warning: %s %s if you roll it back.".formatted(name, textOf(warning))));
+      recovery
+          .context()
+          .print(name + ": Nothing was changed. " + textOf(retainedVersion.get().adviceNote()));
     }
   }
 
@@ -166,12 +169,15 @@ record RetainedVersionOffer(
    * Prints the {@code recover} command that takes the chosen fields from a retained version. {@code
    * vault kv rollback} would replace the other fields too.
    */
-  private void adviseFields(RetainedVersion retained) throws IOException, InterruptedException {
-    if (Task.runOrEmptyOnPermanentFailure(() -> plan(retained).isPresent()).orElse(false)) {
+  private void printFieldsAdvice(RetainedVersion retainedVersion)
+      throws IOException, InterruptedException {
+    if (Task.runOrEmptyOnPermanentFailure(() -> planIfExact(retainedVersion).isPresent())
+        .orElse(false)) {
       recovery
           .access()
-          .commands()
-          .render(SuggestedRecover.ofLiveVersion(request.withLiveVersion(retained.version())))
+          .commandRenderer()
+          .render(
+              SuggestedRecover.ofLiveVersion(request.withLiveVersion(retainedVersion.version())))
           .map(
               "Nothing was changed. Vault still has a version from before the snapshot. To take the fields from it without keys, run:"
                   ::concat)
@@ -183,8 +189,8 @@ record RetainedVersionOffer(
     return new NoteRenderer(PlanReport.Operation.RECOVER, suggestions(), path(), note).text();
   }
 
-  private Optional<RetainedVersion> find() throws IOException, InterruptedException {
-    return file.isFrom(Optional.of(recovery.target().id()))
+  private Optional<RetainedVersion> findRetainedVersion() throws IOException, InterruptedException {
+    return file.hasClusterId(Optional.of(recovery.target().id()))
         ? RetainedVersionFinder.find(request, takenAt)
         : Optional.empty();
   }
@@ -195,7 +201,7 @@ record RetainedVersionOffer(
 
   private Suggestions suggestions() {
     return Suggestions.of(
-        recovery.access().commands(),
+        recovery.access().commandRenderer(),
         SuggestedRecover.of(RecoverArguments.of(request), file.location(), Set.of()),
         List.of(),
         /* canSuggestInteractiveUndo= */ false);

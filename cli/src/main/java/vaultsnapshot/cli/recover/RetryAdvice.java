@@ -29,7 +29,7 @@ final class RetryAdvice {
       needsAdvice =
           review instanceof Review.Ended(RunResult result)
               && Stream.concat(
-                      prompt.preparedRun().plan().skipped().stream(), result.remaining().stream())
+                      prompt.reviewableRun().plan().skipped().stream(), result.remaining().stream())
                   .anyMatch(
                       skip -> mayNeedRetry(skip) && !hasSuggestedCommand(skip, prompt.report()));
       return review;
@@ -53,7 +53,8 @@ final class RetryAdvice {
 
   private static boolean hasSuggestedCommand(Skip skip, PlanReport report) {
     Suggestions suggestions = report.suggestions();
-    return (skip.blocksMount() && suggestions.command(SuggestedCommand::withFlags).isPresent())
+    return (skip.mountNeedsManualStep()
+            && suggestions.renderDerivedCommand(SuggestedCommand::withAddedFlags).isPresent())
         || skip.reasons().stream()
             .map(note -> new NoteRenderer(report, skip.path(), note).text())
             .anyMatch(text -> text.contains(suggestions.snapshotOption()));

@@ -22,16 +22,16 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 final class ReviewableLiveVersion implements ReviewableRun {
 
   private final SnapshotRecovery recovery;
-  private final PlannedLiveVersion planned;
+  private final PlannedLiveVersion plannedRun;
 
-  ReviewableLiveVersion(SnapshotRecovery recovery, PlannedLiveVersion planned) {
+  ReviewableLiveVersion(SnapshotRecovery recovery, PlannedLiveVersion plannedRun) {
     this.recovery = recovery;
-    this.planned = planned;
+    this.plannedRun = plannedRun;
   }
 
   @Override
   public PlannedLiveVersion plannedRun() {
-    return planned;
+    return plannedRun;
   }
 
   @Override
@@ -46,15 +46,15 @@ final class ReviewableLiveVersion implements ReviewableRun {
         downtime,
         List.of(),
         Suggestions.of(
-            recovery.access().commands(),
-            SuggestedRecover.ofLiveVersion(planned.request()),
+            recovery.access().commandRenderer(),
+            SuggestedRecover.ofLiveVersion(plannedRun.request()),
             List.of(),
             /* canSuggestInteractiveUndo= */ false));
   }
 
   @Override
   public JsonObject argumentsJson() {
-    return RecordJson.toObject(RecoverArguments.of(planned.request()));
+    return RecordJson.toObject(RecoverArguments.of(plannedRun.request()));
   }
 
   @Override
@@ -68,15 +68,15 @@ final class ReviewableLiveVersion implements ReviewableRun {
   }
 
   @Override
-  public ReviewableRun leavingOut(PathsLeftOut paths) {
-    return new ReviewableLiveVersion(recovery, planned.leavingOut(paths));
+  public ReviewableRun replanWithout(PathsLeftOut paths) {
+    return new ReviewableLiveVersion(recovery, plannedRun.replanWithout(paths));
   }
 
   @Override
   public ReviewableRun excluding(FullPath path) throws InvalidInputException {
-    if (plan().paths().noneMatch(path::equals)) {
+    if (plan().changedAndFailedPaths().noneMatch(path::equals)) {
       throw RecoverArguments.exclusionOutsidePathsError();
     }
-    return leavingOut(PathsLeftOut.excluding(Set.of(path)));
+    return replanWithout(PathsLeftOut.excluding(Set.of(path)));
   }
 }

@@ -60,21 +60,23 @@ record ReviewableRecover(Inputs inputs, PlannedRecover plannedRun) implements Re
                 .withNotices(
                     inputs.skippedPlans().noticesFor(plan(), file.location(), inputs.takenAt())),
             downtime,
-            plannedRun.request().selection().excluded().stream()
+            plannedRun.request().selection().exclusions().stream()
                 .map(FullPath::new)
                 .sorted()
                 .toList(),
             Suggestions.of(
-                inputs.access().commands(),
+                inputs.access().commandRenderer(),
                 SuggestedRecover.of(
-                    RecoverArguments.of(plannedRun.details().request()),
+                    RecoverArguments.of(plannedRun.recoveryPlan().request()),
                     file.location(),
                     plannedRun.leftOut().all()),
                 List.of(),
                 inputs.hasHistory()))
-        .withHints(plan().canApply() ? inputs.hints() : List.of())
-        .withHints(
-            inputs.laterEdits().hintsFor(plan(), file.location(), inputs.access().commands()));
+        .withAddedHints(plan().canApply() ? inputs.hints() : List.of())
+        .withAddedHints(
+            inputs
+                .laterEdits()
+                .hintsFor(plan(), file.location(), inputs.access().commandRenderer()));
   }
 
   @Override
@@ -86,9 +88,9 @@ record ReviewableRecover(Inputs inputs, PlannedRecover plannedRun) implements Re
   public Approval approval(PauseOptions options) throws IOException, InterruptedException {
     // Items that Vault's API could write need a "yes", even if this plan writes them during the
     // pause. The questions then don't depend on how an item is written.
-    boolean needsYes = plannedRun.details().hasApiItems() || plannedRun.assumesOverwrite();
-    if (plannedRun.details().hasRecords()) {
-      return new Approval(needsYes, Optional.of(plannedRun.target()));
+    boolean needsYes = plannedRun.recoveryPlan().hasApiItems() || plannedRun.assumesOverwrite();
+    if (plannedRun.recoveryPlan().hasRecordItems()) {
+      return new Approval(needsYes, Optional.of(plannedRun.readTargetCluster()));
     }
     if (needsYes) {
       return new Approval(true, Optional.empty());
@@ -106,14 +108,14 @@ record ReviewableRecover(Inputs inputs, PlannedRecover plannedRun) implements Re
   }
 
   @Override
-  public ReviewableRun leavingOut(PathsLeftOut paths) throws IOException, InterruptedException {
-    return new ReviewableRecover(inputs, plannedRun.leavingOut(paths));
+  public ReviewableRun replanWithout(PathsLeftOut paths) throws IOException, InterruptedException {
+    return new ReviewableRecover(inputs, plannedRun.replanWithout(paths));
   }
 
   @Override
   public ReviewableRun excluding(FullPath path) throws IOException, InterruptedException {
-    RecoverArguments.requireWithin(
+    RecoverArguments.requireExclusionUnderPaths(
         plannedRun.request().selection().paths(), WantedPath.of(path.text()));
-    return new ReviewableRecover(inputs, plannedRun.excluding(path));
+    return new ReviewableRecover(inputs, plannedRun.replanExcluding(path));
   }
 }

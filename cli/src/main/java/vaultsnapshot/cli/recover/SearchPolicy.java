@@ -39,7 +39,7 @@ final class SearchPolicy {
     DECLINED
   }
 
-  record Search(Reason reason, List<WantedPath> paths, int start) {}
+  record Search(Reason reason, List<WantedPath> paths, int startNumber) {}
 
   /**
    * The state that is carried from one event to the next.
@@ -48,14 +48,14 @@ final class SearchPolicy {
    *     the first of them
    * @param pathsSeenUnchanged the paths at which an examined snapshot had nothing to recover. It
    *     isn't a failure if an older snapshot lacks such a path
-   * @param searchesAbsent whether the user has agreed to search older snapshots for missing paths.
-   *     The question isn't repeated, because a script answers it only once
+   * @param hasAgreedToAbsentSearch whether the user has agreed to search older snapshots for
+   *     missing paths. The question isn't repeated, because a script answers it only once
    * @param isComplete whether everything has been recovered so far
    */
   record State(
       List<Search> pendingSearches,
       Set<WantedPath> pathsSeenUnchanged,
-      boolean searchesAbsent,
+      boolean hasAgreedToAbsentSearch,
       boolean isComplete) {
     static final State START = new State(List.of(), Set.of(), false, true);
   }
@@ -67,25 +67,25 @@ final class SearchPolicy {
    * one that a search found.
    */
   record Planned(
-      boolean isEmpty, List<WantedPath> paths, List<WantedPath> matching, int nextOlderNumber)
+      boolean isEmpty, List<WantedPath> paths, List<WantedPath> matchingPaths, int nextOlderNumber)
       implements Event {}
 
   /** The event that the user chose {@code [o]lder} instead of approving the plan. */
-  record OlderRequested(List<WantedPath> paths, int start) implements Event {}
+  record OlderRequested(List<WantedPath> paths, int startNumber) implements Event {}
 
   /**
    * The event that a plan was shown and then applied, declined or found to be empty.
    *
-   * @param needingOverwrite the requested path prefixes under which items differ, but none can be
-   *     recovered without {@code --overwrite}
-   * @param older the number of the next older snapshot that is left to search
+   * @param prefixesNeedingOverwrite the requested path prefixes under which items differ, but none
+   *     can be recovered without {@code --overwrite}
+   * @param nextOlderNumber the number of the next older snapshot that is left to search
    */
   record Reviewed(
       Result result,
-      List<WantedPath> absent,
-      List<WantedPath> matching,
-      List<WantedPath> needingOverwrite,
-      int older)
+      List<WantedPath> absentPaths,
+      List<WantedPath> matchingPaths,
+      List<WantedPath> prefixesNeedingOverwrite,
+      int nextOlderNumber)
       implements Event {}
 
   record Answered(boolean isYes) implements Event {}
@@ -144,27 +144,27 @@ final class SearchPolicy {
 
   record Transition(State state, List<Remark> remarks, Step step) {}
 
-  private final Interaction mode;
+  private final Interaction interaction;
   private final Deque<Search> pendingSearches;
-  private final Set<WantedPath> matched;
+  private final Set<WantedPath> pathsSeenUnchanged;
   private final List<Remark> remarks = new ArrayList<>();
-  private boolean searchesAbsent;
+  private boolean hasAgreedToAbsentSearch;
   private boolean isComplete;
 
-  private SearchPolicy(State state, Interaction mode) {
-    this.mode = mode;
+  private SearchPolicy(State state, Interaction interaction) {
+    this.interaction = interaction;
     this.pendingSearches = new ArrayDeque<>(state.pendingSearches());
-    this.matched = new HashSet<>(state.pathsSeenUnchanged());
-    this.searchesAbsent = state.searchesAbsent();
+    this.pathsSeenUnchanged = new HashSet<>(state.pathsSeenUnchanged());
+    this.hasAgreedToAbsentSearch = state.hasAgreedToAbsentSearch();
     this.isComplete = state.isComplete();
   }
 
-  static Transition next(State state, Event event, Interaction mode) {
-    SearchPolicy policy = new SearchPolicy(state, mode);
+  static Transition next(State state, Event event, Interaction interaction) {
+    SearchPolicy policy = new SearchPolicy(state, interaction);
     Step step =
         switch (event) {
           case Planned planned -> policy.stepAfter(planned);
-          case OlderRequested declined -> policy.stepAfter(declined);
+          case OlderRequested olderRequest -> policy.stepAfter(olderRequest);
           case Reviewed reviewed -> policy.stepAfter(reviewed);
           case Answered answered -> policy.stepAfter(answered);
           case Exhausted _ -> policy.afterExhaustedSearch();
@@ -174,73 +174,74 @@ final class SearchPolicy {
     return new Transition(
         new State(
             List.copyOf(policy.pendingSearches),
-            Set.copyOf(policy.matched),
-            policy.searchesAbsent,
+            Set.copyOf(policy.pathsSeenUnchanged),
+            policy.hasAgreedToAbsentSearch,
             policy.isComplete),
         List.copyOf(policy.remarks),
         step);
   }
 
-  private Step stepAfter(Planned plan) {
+  private Step stepAfter(Planned event) {
     pendingSearches.poll(); // Remove the search that found this plan, if there was one.
-    matched.addAll(plan.isEmpty() ? plan.paths() : plan.matching());
-    if (plan.isEmpty() && offersOther(plan.nextOlderNumber())) {
-      pendingSearches.push(new Search(Reason.EMPTY_PLAN, plan.paths(), plan.nextOlderNumber()));
+    pathsSeenUnchanged.addAll(event.isEmpty() ? event.paths() : event.matchingPaths());
+    if (event.isEmpty() && mayOfferOlderSnapshots(event.nextOlderNumber())) {
+      pendingSearches.push(new Search(Reason.EMPTY_PLAN, event.paths(), event.nextOlderNumber()));
       return Step.ASK;
     }
     return Step.REVIEW;
   }
 
-  private Step stepAfter(OlderRequested declined) {
-    pendingSearches.push(new Search(Reason.DECLINED, declined.paths(), declined.start()));
+  private Step stepAfter(OlderRequested olderRequest) {
+    pendingSearches.push(
+        new Search(Reason.DECLINED, olderRequest.paths(), olderRequest.startNumber()));
     return Step.SEARCH;
   }
 
-  private Step stepAfter(Reviewed plan) {
-    List<WantedPath> absent =
-        plan.absent().stream().filter(path -> !matched.contains(path)).toList();
-    if (plan.result() == Result.STOPPED) {
-      remark(RemarkKind.EXPLAIN_ABSENT, absent);
+  private Step stepAfter(Reviewed event) {
+    List<WantedPath> absentPaths =
+        event.absentPaths().stream().filter(path -> !pathsSeenUnchanged.contains(path)).toList();
+    if (event.result() == Result.STOPPED) {
+      addRemark(RemarkKind.EXPLAIN_ABSENT, absentPaths);
       isComplete = false;
       return Step.FINISH;
     }
-    isComplete &= plan.result() != Result.PARTIAL;
-    List<WantedPath> matching = new ArrayList<>(plan.matching());
-    plan.absent().stream().filter(matched::contains).forEach(matching::add);
-    if (offersOther(plan.older()) && plan.result() != Result.PARTIAL) {
-      matching.addAll(plan.needingOverwrite());
+    isComplete &= event.result() != Result.PARTIAL;
+    List<WantedPath> matchingPaths = new ArrayList<>(event.matchingPaths());
+    event.absentPaths().stream().filter(pathsSeenUnchanged::contains).forEach(matchingPaths::add);
+    if (mayOfferOlderSnapshots(event.nextOlderNumber()) && event.result() != Result.PARTIAL) {
+      matchingPaths.addAll(event.prefixesNeedingOverwrite());
     }
-    matched.addAll(matching);
-    if (!matching.isEmpty()) {
-      pendingSearches.push(new Search(Reason.MATCHING, matching, plan.older()));
+    pathsSeenUnchanged.addAll(matchingPaths);
+    if (!matchingPaths.isEmpty()) {
+      pendingSearches.push(new Search(Reason.MATCHING, matchingPaths, event.nextOlderNumber()));
     }
-    if (!absent.isEmpty()) {
-      pendingSearches.push(new Search(Reason.ABSENT, absent, plan.older()));
+    if (!absentPaths.isEmpty()) {
+      pendingSearches.push(new Search(Reason.ABSENT, absentPaths, event.nextOlderNumber()));
     }
-    hintAtOlderSnapshots(plan, !matching.isEmpty() || !absent.isEmpty());
-    return nextSearch();
+    hintAtOlderSnapshots(event, !matchingPaths.isEmpty() || !absentPaths.isEmpty());
+    return stepForNextSearch();
   }
 
-  private void hintAtOlderSnapshots(Reviewed plan, boolean hasMoreSearches) {
-    if (plan.result() == Result.NOTHING_TO_DO && !mode.appliesSavedPlan()) {
-      remark(RemarkKind.DAMAGE_MAY_BE_OLDER, List.of());
+  private void hintAtOlderSnapshots(Reviewed event, boolean hasMoreSearches) {
+    if (event.result() == Result.NOTHING_TO_DO && !interaction.appliesSavedPlan()) {
+      addRemark(RemarkKind.DAMAGE_MAY_BE_OLDER, List.of());
     }
     // Point out that older snapshots may have more deleted items. The user could otherwise take
     // "Recovered" to mean that everything under the path is back.
-    if (plan.result() == Result.FOLDERS_REFILLED) {
-      if (!mode.allows(Question.SEARCH_OTHER)) {
-        remark(RemarkKind.CHOOSE_SNAPSHOT_FOR_DELETIONS, List.of());
-      } else if (plan.older() > 0 && !hasMoreSearches) {
-        remark(RemarkKind.RUN_AGAIN_FOR_DELETIONS, List.of());
+    if (event.result() == Result.FOLDERS_REFILLED) {
+      if (!interaction.allows(Question.SEARCH_OTHER)) {
+        addRemark(RemarkKind.CHOOSE_SNAPSHOT_FOR_DELETIONS, List.of());
+      } else if (event.nextOlderNumber() > 0 && !hasMoreSearches) {
+        addRemark(RemarkKind.RUN_AGAIN_FOR_DELETIONS, List.of());
       }
     }
   }
 
   private Step stepAfter(Answered response) {
     if (!response.isYes()) {
-      return giveUp();
+      return abandonSearch();
     }
-    searchesAbsent |= pendingSearches.element().reason() == Reason.ABSENT;
+    hasAgreedToAbsentSearch |= pendingSearches.element().reason() == Reason.ABSENT;
     return Step.SEARCH;
   }
 
@@ -253,60 +254,60 @@ final class SearchPolicy {
     isComplete = false;
     Search search = pendingSearches.pop();
     if (search.reason() == Reason.ABSENT) {
-      remark(RemarkKind.EXPLAIN_ABSENT, search.paths());
+      addRemark(RemarkKind.EXPLAIN_ABSENT, search.paths());
     }
-    return nextSearch();
+    return stepForNextSearch();
   }
 
   private Step afterExhaustedSearch() {
 
-    return pendingSearches.element().reason() == Reason.DECLINED ? Step.REPEAT : giveUp();
+    return pendingSearches.element().reason() == Reason.DECLINED ? Step.REPEAT : abandonSearch();
   }
 
-  private Step nextSearch() {
+  private Step stepForNextSearch() {
     Search search = pendingSearches.peek();
     if (search == null) {
       return Step.FINISH;
     }
     if (search.reason() == Reason.MATCHING) {
-      if (offersOther(search.start())) {
+      if (mayOfferOlderSnapshots(search.startNumber())) {
         return Step.ASK;
       }
-      remark(RemarkKind.NOTHING_AT_PATHS, search.paths());
-      return giveUp();
+      addRemark(RemarkKind.NOTHING_AT_PATHS, search.paths());
+      return abandonSearch();
     }
-    if (search.start() == SearchableHistory.NO_SNAPSHOT) {
-      return giveUp();
+    if (search.startNumber() == SearchableHistory.NO_SNAPSHOT) {
+      return abandonSearch();
     }
-    if (searchesAbsent) {
+    if (hasAgreedToAbsentSearch) {
       return Step.SEARCH;
     }
-    return mode.allows(Question.SEARCH_ABSENT) ? Step.ASK : giveUp();
+    return interaction.allows(Question.SEARCH_ABSENT) ? Step.ASK : abandonSearch();
   }
 
   /**
    * Abandons the first pending search, and returns the next step. This makes the command fail only
    * if the search was for paths that the snapshot lacks.
    */
-  private Step giveUp() {
+  private Step abandonSearch() {
     Search search = pendingSearches.pop();
     if (search.reason() == Reason.ABSENT) {
       isComplete = false;
-      remark(RemarkKind.EXPLAIN_ABSENT, search.paths());
-      if (search.start() > 0 && mode.isDryRun()) {
-        remark(RemarkKind.NO_SEARCH_IN_DRY_RUN, List.of());
+      addRemark(RemarkKind.EXPLAIN_ABSENT, search.paths());
+      if (search.startNumber() > 0 && interaction.isDryRun()) {
+        addRemark(RemarkKind.NO_SEARCH_IN_DRY_RUN, List.of());
       }
     } else if (search.reason() == Reason.EMPTY_PLAN) {
-      remark(RemarkKind.RESULT_OF_EMPTY_PLAN, List.of());
+      addRemark(RemarkKind.RESULT_OF_EMPTY_PLAN, List.of());
     }
-    return nextSearch();
+    return stepForNextSearch();
   }
 
-  private boolean offersOther(int start) {
-    return start > 0 && mode.allows(Question.SEARCH_OTHER);
+  private boolean mayOfferOlderSnapshots(int startNumber) {
+    return startNumber > 0 && interaction.allows(Question.SEARCH_OTHER);
   }
 
-  private void remark(RemarkKind hint, List<WantedPath> paths) {
-    remarks.add(new Remark(hint, paths));
+  private void addRemark(RemarkKind kind, List<WantedPath> paths) {
+    remarks.add(new Remark(kind, paths));
   }
 }

@@ -34,15 +34,16 @@ record SearchResult(OlderSnapshots candidates, List<Verdict> verdicts) {
 
   record Unreadable() implements Verdict {}
 
-  Optional<SnapshotPlan> found() {
-    return all(Found.class).stream().map(Found::plan).findFirst();
+  Optional<SnapshotPlan> foundPlan() {
+    return verdictsOfType(Found.class).stream().map(Found::plan).findFirst();
   }
 
   /** Returns a phrase such as "3 of 5 older snapshots". Skipped ones don't count as compared. */
   String describeComparedCount() throws IOException, InterruptedException {
-    int count = candidates.newestFirst().size();
-    int compared = countCompared();
-    return (compared == count ? "" : compared + " of ") + Amounts.count(count, "older snapshot");
+    int candidateCount = candidates.newestFirst().size();
+    int comparedCount = countCompared();
+    return (comparedCount == candidateCount ? "" : comparedCount + " of ")
+        + Amounts.count(candidateCount, "older snapshot");
   }
 
   boolean hasSkippedAll() throws IOException, InterruptedException {
@@ -50,17 +51,17 @@ record SearchResult(OlderSnapshots candidates, List<Verdict> verdicts) {
   }
 
   private int countCompared() {
-    return all(Found.class).size() + all(Rejected.class).size();
+    return verdictsOfType(Found.class).size() + verdictsOfType(Rejected.class).size();
   }
 
   /**
    * Returns the time of the oldest snapshot that is known not to meet the goal. If the first
    * candidate meets it, that is the snapshot just before the candidates in the history.
    */
-  Instant oldestRejected() throws IOException, InterruptedException {
-    List<Rejected> rejected = all(Rejected.class);
+  Instant oldestRejectedTime() throws IOException, InterruptedException {
+    List<Rejected> rejected = verdictsOfType(Rejected.class);
     if (rejected.isEmpty()) {
-      return candidates.history().get(candidates.start() - 1).orElseThrow().time();
+      return candidates.history().get(candidates.startPosition() - 1).orElseThrow().time();
     }
     return rejected.getLast().entry().time();
   }
@@ -69,23 +70,23 @@ record SearchResult(OlderSnapshots candidates, List<Verdict> verdicts) {
    * Returns advice about the mounts that are KV v1 in a rejected snapshot, unless the user has seen
    * it. An upgrade changes no secret, so the search doesn't stop for it.
    */
-  List<String> unseenKvUpgradeAdvice(SnapshotPlan seen) {
+  List<String> unseenKvUpgradeAdvice(SnapshotPlan shownPlan) {
     Map<Note, String> advice = new LinkedHashMap<>();
-    for (Rejected rejected : all(Rejected.class)) {
+    for (Rejected rejected : verdictsOfType(Rejected.class)) {
       rejected.kvUpgradeAdvice().forEach(advice::putIfAbsent);
     }
-    seen.kvUpgrades().forEach(advice::remove);
+    shownPlan.kvUpgradeNotices().forEach(advice::remove);
     return List.copyOf(advice.values());
   }
 
   /** Returns the location of the newest snapshot that was skipped for its keys or cluster ID. */
-  Optional<String> newestOfOtherCluster() {
-    return all(OfOtherCluster.class).stream()
-        .map(skipped -> skipped.entry().location())
+  Optional<String> newestOtherClusterLocation() {
+    return verdictsOfType(OfOtherCluster.class).stream()
+        .map(verdict -> verdict.entry().location())
         .findFirst();
   }
 
-  private <T extends Verdict> List<T> all(Class<T> kind) {
+  private <T extends Verdict> List<T> verdictsOfType(Class<T> kind) {
     return verdicts.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 }

@@ -22,40 +22,40 @@ final class SearchableHistory implements AutoCloseable {
   static final int NO_SNAPSHOT = 0;
 
   private final CommandContext context;
-  private final Interaction mode;
-  private final String argument;
-  private Optional<SnapshotHistory> opened = Optional.empty();
+  private final Interaction interaction;
+  private final String snapshotArgument;
+  private Optional<SnapshotHistory> openedHistory = Optional.empty();
 
   /**
    * Prepares the history, without reading it.
    *
-   * @param argument the command-line value that selects the first snapshot, such as "newest", a
-   *     time or a file
+   * @param snapshotArgument the command-line value that selects the first snapshot, such as
+   *     "newest", a time or a file
    */
-  SearchableHistory(CommandContext context, Interaction mode, String argument) {
+  SearchableHistory(CommandContext context, Interaction interaction, String snapshotArgument) {
     this.context = context;
-    this.mode = mode;
-    this.argument = argument;
+    this.interaction = interaction;
+    this.snapshotArgument = snapshotArgument;
   }
 
-  String argument() {
-    return argument;
+  String snapshotArgument() {
+    return snapshotArgument;
   }
 
   /** Returns whether the first snapshot was selected by a time or as "newest", and not by name. */
   boolean isSelectedByTime() {
-    return SnapshotSelector.isByTime(argument);
+    return SnapshotSelector.selectsByTime(snapshotArgument);
   }
 
   boolean maySearch() {
-    return !mode.needsSinglePlan() && isSelectedByTime();
+    return !interaction.needsSinglePlan() && isSelectedByTime();
   }
 
   SnapshotHistory open() throws IOException, InterruptedException {
-    if (opened.isEmpty()) {
-      opened = Optional.of(SnapshotHistory.open(context));
+    if (openedHistory.isEmpty()) {
+      openedHistory = Optional.of(SnapshotHistory.open(context));
     }
-    return opened.get();
+    return openedHistory.get();
   }
 
   /** Lists the snapshots before a location, if this run may search and there are any. */
@@ -64,18 +64,18 @@ final class SearchableHistory implements AutoCloseable {
   }
 
   /** Lists the snapshots before a plan's, unless a search has already exhausted them. */
-  Optional<OlderSnapshots> listBefore(PlanInReview current)
+  Optional<OlderSnapshots> listBefore(PlanInReview planInReview)
       throws IOException, InterruptedException {
-    return current.isOldest() ? Optional.empty() : listBefore(current.plan().location());
+    return planInReview.isOldest() ? Optional.empty() : listBefore(planInReview.plan().location());
   }
 
   /** Returns the number of the first snapshot that is left to search after a plan's. */
-  int readNumberBefore(PlanInReview current) throws IOException, InterruptedException {
-    return listBefore(current).map(SearchableHistory::numberOf).orElse(NO_SNAPSHOT);
+  int readNumberBefore(PlanInReview planInReview) throws IOException, InterruptedException {
+    return listBefore(planInReview).map(SearchableHistory::numberOf).orElse(NO_SNAPSHOT);
   }
 
   static int numberOf(OlderSnapshots snapshots) {
-    return snapshots.start() + 1;
+    return snapshots.startPosition() + 1;
   }
 
   /** Returns the snapshot with a number, and all older ones. */
@@ -85,24 +85,24 @@ final class SearchableHistory implements AutoCloseable {
 
   /** Returns the menu choice {@code [o]lder} for a prompt that precedes the first plan. */
   Optional<Choice> olderChoice(String location) throws IOException, InterruptedException {
-    return offersOlder()
+    return offersOlderChoice()
         ? new OlderOption(context, open(), listBefore(location)).choice()
         : Optional.empty();
   }
 
   /** Returns the menu choice {@code [o]lder} for a plan's prompt. */
-  Optional<Choice> olderChoice(PlanInReview current) throws IOException, InterruptedException {
-    return offersOlder()
-        ? new OlderOption(context, open(), listBefore(current)).choice()
+  Optional<Choice> olderChoice(PlanInReview planInReview) throws IOException, InterruptedException {
+    return offersOlderChoice()
+        ? new OlderOption(context, open(), listBefore(planInReview)).choice()
         : Optional.empty();
   }
 
-  private boolean offersOlder() {
-    return mode.allows(Question.SEARCH_OTHER) && maySearch();
+  private boolean offersOlderChoice() {
+    return interaction.allows(Question.SEARCH_OTHER) && maySearch();
   }
 
   @Override
   public void close() {
-    opened.ifPresent(SnapshotHistory::close);
+    openedHistory.ifPresent(SnapshotHistory::close);
   }
 }

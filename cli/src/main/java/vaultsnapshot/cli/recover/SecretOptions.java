@@ -39,11 +39,11 @@ final class SecretOptions {
       return choice;
     }
     String option = liveVersion.isPresent() ? "--live-version" : "--field";
-    Optional<String> other = INCOMPATIBLE_OPTIONS.stream().filter(isGiven).findFirst();
-    if (other.isPresent()) {
+    Optional<String> incompatibleOption = INCOMPATIBLE_OPTIONS.stream().filter(isGiven).findFirst();
+    if (incompatibleOption.isPresent()) {
       throw new InvalidInputException(
           "%s can't be combined with %s, because it edits one KV secret in place"
-              .formatted(option, other.get()));
+              .formatted(option, incompatibleOption.get()));
     }
     if (paths.size() > 1
         || paths.getFirst().isPrefix()

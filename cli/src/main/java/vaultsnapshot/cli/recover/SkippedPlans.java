@@ -40,13 +40,14 @@ final class SkippedPlans {
    * Records the items that the declined plan would recreate, unless the next plan recreates them
    * with the same value. Both plans' snapshots must still be open.
    */
-  void add(SnapshotPlan declined, SnapshotPlan next) throws IOException, InterruptedException {
-    Set<FullPath> items = recreatedBy(declined.plannedRun().plan());
+  void add(SnapshotPlan skippedPlan, SnapshotPlan nextPlan)
+      throws IOException, InterruptedException {
+    Set<FullPath> items = pathsRecreatedBy(skippedPlan.plannedRun().plan());
     if (items.isEmpty()) {
       return;
     }
-    items.removeAll(sameIn(declined, next));
-    Source source = new Source(declined.location(), declined.opened().takenAt());
+    items.removeAll(itemsRecreatedAlike(skippedPlan, nextPlan));
+    Source source = new Source(skippedPlan.location(), skippedPlan.opened().takenAt());
     items.forEach(item ->
         sources.merge(
             item, source, (one, other) -> other.takenAt().isAfter(one.takenAt()) ? other : one));
@@ -56,7 +57,7 @@ final class SkippedPlans {
    * Returns the paths that a plan recreates. A mount counts only if it is recovered whole, not if
    * it is merely enabled to hold recovered items.
    */
-  private static Set<FullPath> recreatedBy(Plan plan) {
+  private static Set<FullPath> pathsRecreatedBy(Plan plan) {
     return plan.changes().stream()
         .filter(change -> change.action() == PlannedChange.Action.CREATE)
         .filter(change -> !change.path().isPrefix() || change.hasNote(SideEffect.WHOLE_MOUNT))
@@ -65,26 +66,27 @@ final class SkippedPlans {
   }
 
   /** Returns the items that the next plan is known to recreate with the declined plan's value. */
-  private static Set<FullPath> sameIn(SnapshotPlan declined, SnapshotPlan next)
+  private static Set<FullPath> itemsRecreatedAlike(SnapshotPlan skippedPlan, SnapshotPlan nextPlan)
       throws IOException, InterruptedException {
-    List<WantedPath> selected = next.plannedRun().details().selectedPaths();
+    List<WantedPath> selectedPaths = nextPlan.plannedRun().recoveryPlan().selectedPaths();
     Set<FullPath> targets =
-        selected.stream().map(path -> new FullPath(path.target())).collect(Collectors.toSet());
-    Set<FullPath> same = recreatedBy(next.plannedRun().plan());
+        selectedPaths.stream().map(path -> new FullPath(path.target())).collect(Collectors.toSet());
+    Set<FullPath> sameItems = pathsRecreatedBy(nextPlan.plannedRun().plan());
     // Ignore items outside the requested paths. They are in a mount that has moved, so their paths
     // in the plan can't be compared with paths in the snapshots.
-    same.removeIf(item -> Collections.disjoint(targets, item.selfAndParents()));
+    sameItems.removeIf(item -> Collections.disjoint(targets, item.selfAndParents()));
     try {
-      WantedPath first = selected.getFirst();
+      WantedPath firstPath = selectedPaths.getFirst();
       for (Change change :
-          SnapshotEdits.between(next.plannedRun(), declined.plannedRun()).changes()) {
-        boolean isCopied = first.hasOtherTarget() && change.path().startsWith(first.path());
-        new FullPath(isCopied ? first.targetOf(change.path()) : change.path())
+          SnapshotEdits.between(nextPlan.plannedRun(), skippedPlan.plannedRun()).changes()) {
+        boolean hasOtherTarget =
+            firstPath.hasOtherTarget() && change.path().startsWith(firstPath.path());
+        new FullPath(hasOtherTarget ? firstPath.targetOf(change.path()) : change.path())
             .selfAndParents()
-            .forEach(same::remove);
+            .forEach(sameItems::remove);
       }
-      return same;
-    } catch (DamagedArchiveException unknown) {
+      return sameItems;
+    } catch (DamagedArchiveException comparisonFailure) {
       return Set.of();
     }
   }
@@ -98,18 +100,20 @@ final class SkippedPlans {
    * plan} omits or recreates with older values.
    */
   List<Note> noticesFor(Plan plan, String location, Instant takenAt) {
-    Set<FullPath> recreated = recreatedBy(plan);
-    Map<Note, List<FullPath>> paths = new LinkedHashMap<>();
+    Set<FullPath> recreatedPaths = pathsRecreatedBy(plan);
+    Map<Note, List<FullPath>> pathsByNotice = new LinkedHashMap<>();
     sources.forEach((item, source) -> {
-      boolean isRecreated = recreated.contains(item);
+      boolean isRecreated = recreatedPaths.contains(item);
       boolean isSuperseded = isRecreated && source.takenAt().isBefore(takenAt);
       if (!isSuperseded && !source.location().equals(location)) {
         PlanNotice code = isRecreated ? PlanNotice.OUTDATED_ITEMS : PlanNotice.ITEMS_LEFT_BEHIND;
-        paths.computeIfAbsent(code.note(source.location()), _ -> new ArrayList<>()).add(item);
+        pathsByNotice
+            .computeIfAbsent(code.note(source.location()), _ -> new ArrayList<>())
+            .add(item);
       }
     });
-    return paths.entrySet().stream()
-        .map(each -> new Note(each.getKey().code(), each.getValue(), each.getKey().values()))
+    return pathsByNotice.entrySet().stream()
+        .map(entry -> new Note(entry.getKey().code(), entry.getValue(), entry.getKey().values()))
         .toList();
   }
 }

@@ -40,10 +40,10 @@ final class WalkMessages {
   private Optional<AbsentPaths> absentPaths = Optional.empty();
 
   /** Whether a search has blamed an upgrade to KV v2, which makes other guesses misleading. */
-  private boolean foundKvUpgrade;
+  private boolean hasFoundKvUpgrade;
 
   /** Whether some path had nothing to recover in any snapshot that was read. */
-  private boolean foundNothing;
+  private boolean hasFoundNothingAtSomePath;
 
   /**
    * Prepares the messages of one run.
@@ -53,17 +53,18 @@ final class WalkMessages {
   WalkMessages(
       SnapshotRecovery recovery,
       SearchableHistory history,
-      RecoveryRequest typed,
+      RecoveryRequest typedRequest,
       Set<String> namespaces) {
     this.recovery = recovery;
     this.context = recovery.context();
     this.history = history;
-    this.texts = new SearchTexts(context, typed, recovery.execution().options().listsAll(context));
+    this.texts =
+        new SearchTexts(context, typedRequest, recovery.execution().options().listsAll(context));
     this.namespaces = namespaces;
   }
 
   /** Records a plan's end, so that later messages can explain the paths that it lacked. */
-  void planEnded(PlanReport report) {
+  void recordPlanEnd(PlanReport report) {
     if (absentPaths.isEmpty()) {
       absentPaths =
           Optional.of(new AbsentPaths(recovery.execution(), report, !namespaces.isEmpty()));
@@ -74,83 +75,86 @@ final class WalkMessages {
    * Returns whether the first snapshot's plan has so little to say that the search question can
    * replace it, as in "This already matches the newest snapshot. Search 40 older ones?"
    */
-  boolean fitsInQuestion(Search search, PlanInReview current, RecoveryRequest request) {
-    SnapshotPlan plan = current.plan();
+  boolean fitsInQuestion(Search search, PlanInReview planInReview, RecoveryRequest request) {
+    SnapshotPlan plan = planInReview.plan();
     if (!context.outputMode().joinsRelatedLines() || !plan.snapshotChoice().isChosenByUser()) {
       return false;
     }
     return switch (search.reason()) {
       case EMPTY_PLAN ->
           plan.matchesCluster()
-              && current.outcome().report().hints().isEmpty()
-              && current.outcome().report().excluded().isEmpty();
+              && planInReview.outcome().report().hints().isEmpty()
+              && planInReview.outcome().report().excludedPaths().isEmpty();
       case ABSENT ->
-          request.selection().paths().size() == 1 && absentPaths.orElseThrow().needNoExplanation();
+          request.selection().paths().size() == 1
+              && absentPaths.orElseThrow().hasOnlyPlainAbsences();
       case MATCHING, DECLINED -> false;
     };
   }
 
   /** Returns the search question that replaces a plan, and drops that plan's pending header. */
-  String questionInsteadOfPlan(Search search, PlanInReview current)
+  String questionInsteadOfPlan(Search search, PlanInReview planInReview)
       throws IOException, InterruptedException {
     context.outputState().drainSnapshotLines();
-    Instant takenAt = current.outcome().report().snapshots().getFirst().takenAt();
-    String time = Times.withAge(takenAt, context.clock().instant());
+    Instant takenAt = planInReview.outcome().report().snapshots().getFirst().takenAt();
+    String time = Times.formatWithAge(takenAt, context.clock().instant());
     String snapshot =
-        history.argument().equals(SnapshotSelector.NEWEST)
+        history.snapshotArgument().equals(SnapshotSelector.NEWEST)
             ? "the newest snapshot (" + time + ")"
             : "the snapshot of " + time;
-    return texts.findingAndQuestion(search, history.startingAt(search.start()), snapshot);
+    return texts.findingAndQuestion(search, history.startingAt(search.startNumber()), snapshot);
   }
 
   /** Names the paths that a shown plan has lacked, and returns the search question. */
   String questionAfterPlan(Search search, SnapshotPlan plan)
       throws IOException, InterruptedException {
     if (search.reason() == Reason.ABSENT) {
-      absentPaths.orElseThrow().introduce(search.paths());
+      absentPaths.orElseThrow().reportBeforeSearch(search.paths());
     }
     boolean keepsCredentials = !plan.plannedRun().pathsNeedingAttention().isEmpty();
-    return texts.question(search, history.startingAt(search.start()), keepsCredentials);
+    return texts.question(search, history.startingAt(search.startNumber()), keepsCredentials);
   }
 
   /**
    * Reports a search that found no plan, and returns the event that this is for the policy.
    *
-   * @param searched the request, limited to the paths that were searched for
+   * @param searchRequest the request, limited to the paths that were searched for
    */
-  Event reportNoFind(
-      Search search, SearchResult result, RecoveryRequest searched, SnapshotPlan seen)
+  Event reportNoPlanFound(
+      Search search, SearchResult result, RecoveryRequest searchRequest, SnapshotPlan shownPlan)
       throws IOException, InterruptedException {
     // After [o]lder, the user still has a usable plan, so skipped snapshots are no failure.
     boolean hasPlanToReturnTo = search.reason() == Reason.DECLINED;
     boolean hasFailed = result.hasSkippedAll() && !hasPlanToReturnTo;
     if (hasFailed) {
-      NothingToRecoverAdvice.reportUnsearched(recovery);
+      NothingToRecoverAdvice.reportAllSnapshotsSkipped(recovery);
     } else {
-      texts.notFound(search, result.describeComparedCount());
+      texts.reportNotFound(search, result.describeComparedCount());
     }
-    if (!hasPlanToReturnTo && result.newestOfOtherCluster().isPresent()) {
-      NothingToRecoverAdvice.suggestSkipped(
-          recovery, searched, result.newestOfOtherCluster().get());
+    if (!hasPlanToReturnTo && result.newestOtherClusterLocation().isPresent()) {
+      NothingToRecoverAdvice.suggestSkippedSnapshot(
+          recovery, searchRequest, result.newestOtherClusterLocation().get());
     }
 
     OlderSnapshots candidates = result.candidates();
     candidates
-        .firstOmitted()
-        .ifPresent(entry -> texts.stoppedAtLimit(candidates.history().maxSearched(), entry.time()));
-    List<String> upgrades = result.unseenKvUpgradeAdvice(seen);
-    upgrades.forEach(context::print);
-    foundKvUpgrade |= !upgrades.isEmpty();
-    foundNothing = true;
+        .firstBeyondLimit()
+        .ifPresent(entry ->
+            texts.warnStoppedAtLimit(candidates.history().maxSnapshotsPerSearch(), entry.time()));
+    List<String> kvUpgradeAdvice = result.unseenKvUpgradeAdvice(shownPlan);
+    kvUpgradeAdvice.forEach(context::print);
+    hasFoundKvUpgrade |= !kvUpgradeAdvice.isEmpty();
+    hasFoundNothingAtSomePath = true;
     return hasFailed ? new SearchFailed() : new Exhausted();
   }
 
   /** Says so if {@code o TIME} has led to an older snapshot than the one for that time. */
-  void reportIfFurtherBack(Answer.Older answer, SnapshotPlan found)
+  void reportIfFurtherBack(Answer.OlderSearch answer, SnapshotPlan foundPlan)
       throws IOException, InterruptedException {
-    Optional<Entry> requested = answer.atTypedTime();
-    if (requested.isPresent() && !found.location().equals(requested.get().location())) {
-      texts.wentFurtherBack(requested.get().time(), found.opened().takenAt());
+    Optional<Entry> requestedSnapshot = answer.findAtTypedTime();
+    if (requestedSnapshot.isPresent()
+        && !foundPlan.location().equals(requestedSnapshot.get().location())) {
+      texts.reportWentFurtherBack(requestedSnapshot.get().time(), foundPlan.opened().takenAt());
     }
   }
 
@@ -158,66 +162,70 @@ final class WalkMessages {
    * Returns a hint that says when the change was made that a found plan reverts. A search for a
    * difference stops at the latest change, which can be a good edit that followed the incident.
    */
-  List<Hint> changeTimeHints(Search search, SearchResult result, SnapshotPlan found)
+  List<Hint> changeTimeHints(Search search, SearchResult result, SnapshotPlan foundPlan)
       throws IOException, InterruptedException {
     if (search.reason() != Reason.EMPTY_PLAN && search.reason() != Reason.MATCHING) {
       return List.of();
     }
-    String period = Times.between(found.opened().takenAt(), result.oldestRejected());
+    String period =
+        Times.describeInterval(foundPlan.opened().takenAt(), result.oldestRejectedTime());
     String advice =
-        history.listBefore(found.location()).isPresent() ? " Type o for an earlier one." : "";
-    return List.of(Hint.ofPlan("Reverts a change made %s.%s".formatted(period, advice)));
+        history.listBefore(foundPlan.location()).isPresent() ? " Type o for an earlier one." : "";
+    return List.of(Hint.forWholePlan("Reverts a change made %s.%s".formatted(period, advice)));
   }
 
-  void print(Remark remark, PlanInReview current, RecoveryRequest request)
+  void print(Remark remark, PlanInReview planInReview, RecoveryRequest request)
       throws IOException, InterruptedException {
     switch (remark.kind()) {
       case EXPLAIN_ABSENT -> {
         if (!remark.paths().isEmpty()) {
-          foundNothing = true;
-          absentPaths.orElseThrow().explain(remark.paths());
-          suggestPreviousVersion(current, request);
+          hasFoundNothingAtSomePath = true;
+          absentPaths.orElseThrow().explainOnce(remark.paths());
+          suggestPreviousVersion(planInReview, request);
         }
       }
       case NO_SEARCH_IN_DRY_RUN ->
-          texts.noSearchInDryRun(history.startingAt(history.readNumberBefore(current)));
+          texts.explainNoSearchInDryRun(history.startingAt(history.readNumberBefore(planInReview)));
       case RESULT_OF_EMPTY_PLAN -> {
-        foundNothing = true;
-        suggestCheckingAccess(current.plan(), request);
-        suggestPreviousVersion(current, request);
-        recovery.execution().finish(current.outcome().report(), current.outcome().result());
+        hasFoundNothingAtSomePath = true;
+        suggestCheckingAccess(planInReview.plan(), request);
+        suggestPreviousVersion(planInReview, request);
+        recovery
+            .execution()
+            .finish(planInReview.outcome().report(), planInReview.outcome().result());
       }
       case NOTHING_AT_PATHS -> {
-        foundNothing = true;
-        texts.nothingAtPaths(remark.paths());
+        hasFoundNothingAtSomePath = true;
+        texts.reportNothingAtPaths(remark.paths());
       }
       case DAMAGE_MAY_BE_OLDER -> {
-        foundNothing = true;
-        texts.incidentMayBeOlder(diffSinceCommand(current.plan()));
-        suggestCheckingAccess(current.plan(), request);
-        suggestPreviousVersion(current, request);
+        hasFoundNothingAtSomePath = true;
+        texts.suggestIncidentIsOlder(diffSinceCommand(planInReview.plan()));
+        suggestCheckingAccess(planInReview.plan(), request);
+        suggestPreviousVersion(planInReview, request);
       }
-      case RUN_AGAIN_FOR_DELETIONS -> texts.runAgainForDeletions();
-      case CHOOSE_SNAPSHOT_FOR_DELETIONS -> texts.chooseSnapshotForDeletions();
+      case RUN_AGAIN_FOR_DELETIONS -> texts.suggestRerunForDeletions();
+      case CHOOSE_SNAPSHOT_FOR_DELETIONS -> texts.suggestSnapshotForDeletions();
     }
   }
 
   /** Points to another tool's snapshots, if ours had nothing for some path. */
   void printClosingHint() throws IOException, InterruptedException {
-    if (foundNothing && history.isSelectedByTime()) {
-      OtherToolHints.printHint(context);
+    if (hasFoundNothingAtSomePath && history.isSelectedByTime()) {
+      OtherToolHints.printHintIfAny(context);
     }
   }
 
-  private void suggestPreviousVersion(PlanInReview current, RecoveryRequest request)
+  private void suggestPreviousVersion(PlanInReview planInReview, RecoveryRequest request)
       throws IOException, InterruptedException {
-    if (current.secret().isPresent() && current.plan().plannedRun().request().isForOneItem()) {
-      NothingToRecoverAdvice.suggestPreviousVersion(recovery, current.secret().get(), request);
+    if (planInReview.secret().isPresent()
+        && planInReview.plan().plannedRun().request().isForOneItem()) {
+      NothingToRecoverAdvice.suggestPreviousVersion(recovery, planInReview.secret().get(), request);
     }
   }
 
   private void suggestCheckingAccess(SnapshotPlan plan, RecoveryRequest request) {
-    if (!plan.matchesCluster() || foundKvUpgrade) {
+    if (!plan.matchesCluster() || hasFoundKvUpgrade) {
       return;
     }
     // Access can come from an item's namespace, or from one above it.
@@ -233,7 +241,8 @@ final class WalkMessages {
                 Stream.of("auth/", "identity/", PolicyName.API_PREFIX).map(prefix::concat))
             .map(FullPath::new)
             .toList();
-    texts.accessMayHaveChanged(recovery.access().commands(), plan.opened().file(), accessPaths);
+    texts.suggestCheckingAccess(
+        recovery.access().commandRenderer(), plan.opened().file(), accessPaths);
   }
 
   private Optional<String> diffSinceCommand(SnapshotPlan plan) {
@@ -241,9 +250,9 @@ final class WalkMessages {
       return Optional.empty();
     }
     List<FullPath> paths =
-        plan.plannedRun().details().selectedPaths().stream()
+        plan.plannedRun().recoveryPlan().selectedPaths().stream()
             .map(path -> new FullPath(path.path()))
             .toList();
-    return Optional.of(recovery.access().commands().diffSince(paths));
+    return Optional.of(recovery.access().commandRenderer().diffSinceLine(paths));
   }
 }

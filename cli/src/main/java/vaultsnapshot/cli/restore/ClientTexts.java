@@ -9,7 +9,7 @@ import vaultsnapshot.recovery.snapshot.leases.Lease;
 
 /** The next steps for Vault's clients after a restore. */
 final class ClientTexts {
-  private static final String RESTART =
+  private static final String RESTART_STEP =
       "Restart Vault's clients, such as Vault Agent and your applications, so that they log in again and get new credentials.";
 
   private ClientTexts() {}
@@ -19,7 +19,7 @@ final class ClientTexts {
    *
    * @param program {@code vault} or {@code bao}
    */
-  static String lockout(String program, CommandRenderer commands) {
+  static String lockoutStep(String program, CommandRenderer commands) {
     return "Stop the clients whose secret ID is newer than the snapshot, such as Vault Agent. Their failed logins lock out the whole AppRole, even for a new secret ID. Then list any lockouts, and lift each one:"
         + commands.vaultCliLine(program, List.of("read", "-format", "json", "sys/locked-users"))
         + commands.vaultCliLine(
@@ -30,52 +30,54 @@ final class ClientTexts {
    * Returns the steps that Vault's clients need after a restore, in order. A step that doesn't
    * apply is an empty string.
    *
-   * @param lockout the text of {@link #lockout}
+   * @param lockoutStep the text of {@link #lockoutStep}
    */
-  static List<String> steps(Optional<Consequences> known, String lockout, ListLimit listLimit) {
-    if (known.isEmpty()) {
+  static List<String> steps(
+      Optional<Consequences> knownConsequences, String lockoutStep, ListLimit listLimit) {
+    if (knownConsequences.isEmpty()) {
       return List.of(
-          lockout,
+          lockoutStep,
           "Give new credentials to clients that can't log in again by themselves: those with a single-use secret ID or a manually created token. This includes any Vault that uses this cluster for transit auto-unseal.",
-          RESTART);
+          RESTART_STEP);
     }
-    Consequences consequences = known.get();
-    List<Lease> ended = consequences.endedLeases();
-    if (consequences.isCompared()
-        && ended.isEmpty()
-        && consequences.credentials().overdueRoles().isEmpty()
-        && consequences.credentials().revertedPasswords().isEmpty()
-        && consequences.secretIds().rolesNeedingNewIds().isEmpty()) {
+    Consequences consequences = knownConsequences.get();
+    List<Lease> endedLeases = consequences.endedLeases();
+    if (consequences.isComparedWithTarget()
+        && endedLeases.isEmpty()
+        && consequences.revertedCredentials().overdueRoles().isEmpty()
+        && consequences.revertedCredentials().revertedPasswords().isEmpty()
+        && consequences.secretIdChanges().rolesNeedingNewIds().isEmpty()) {
       return List.of();
     }
     ConsequenceTexts texts = new ConsequenceTexts(consequences, false, listLimit);
-    List<String> createdTokens =
-        ended.stream()
+    List<String> manualTokenPaths =
+        endedLeases.stream()
             .filter(lease -> lease.id().startsWith("auth/token/"))
             .map(Lease::groupLabel)
             .distinct()
             .sorted()
             .toList();
     boolean mayLoseSecretIds =
-        consequences.isCompared()
-            ? !consequences.secretIds().rolesNeedingNewIds().isEmpty()
-            : consequences.secretIds().hasRoles();
+        consequences.isComparedWithTarget()
+            ? !consequences.secretIdChanges().rolesNeedingNewIds().isEmpty()
+            : consequences.secretIdChanges().hasRoles();
     return List.of(
-        mayLoseSecretIds ? lockout : "",
-        texts.list(
+        mayLoseSecretIds ? lockoutStep : "",
+        texts.formatList(
             "Wait until these static roles show a new last_vault_rotation. Until then, they may"
                 + " return an outdated password:",
-            consequences.credentials().overdueRoles()),
-        texts.list(
+            consequences.revertedCredentials().overdueRoles()),
+        texts.formatList(
             "Issue new secret IDs to the clients of these roles. Their current secret IDs may be used up or missing from the snapshot:",
-            List.copyOf(consequences.secretIds().rolesNeedingNewIds())),
-        texts.list(
+            List.copyOf(consequences.secretIdChanges().rolesNeedingNewIds())),
+        texts.formatList(
             "Replace the manually created tokens that no longer work after the restore, because their clients may have no other way to log in. They were created at these paths:",
-            createdTokens),
-        consequences.mayUnsealOthers() && (!createdTokens.isEmpty() || !consequences.isCompared())
+            manualTokenPaths),
+        consequences.mayUnsealOtherClusters()
+                && (!manualTokenPaths.isEmpty() || !consequences.isComparedWithTarget())
             ? "If another Vault uses this cluster for transit auto-unseal, check that its seal"
                 + " token is still valid before it next restarts, and replace the token if not."
             : "",
-        RESTART);
+        RESTART_STEP);
   }
 }

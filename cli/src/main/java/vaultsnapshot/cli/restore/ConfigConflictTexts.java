@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.snapshot.edit.ConfigFileDeclarations;
  * configuration file, and can conflict with those in a snapshot.
  */
 final class ConfigConflictTexts {
-  private static final String PAGE = "docs/outage/no-active-node.md";
+  private static final String MANUAL_PAGE = "docs/outage/no-active-node.md";
 
   private ConfigConflictTexts() {}
 
@@ -18,8 +18,8 @@ final class ConfigConflictTexts {
    * Returns a warning if the snapshot's audit devices or plugins may conflict with OpenBao's
    * configuration file, or else an empty string.
    */
-  static String inPlan(RestoreImpact impact) {
-    if (!impact.mayContradictDeclarations()) {
+  static String planWarning(RestoreImpact impact) {
+    if (!impact.mayConflictWithDeclarations()) {
       return "";
     }
     return "If an audit device or plugin in the snapshot conflicts with OpenBao's"
@@ -31,7 +31,7 @@ final class ConfigConflictTexts {
    * Returns advice for a restore that failed after the snapshot was sent, in case a conflict with
    * OpenBao's configuration file keeps every node from becoming active.
    */
-  static Optional<String> afterFailure(RestoreImpact impact) {
+  static Optional<String> failureAdvice(RestoreImpact impact) {
     if (impact.declarations().filter(ConfigFileDeclarations::isEmpty).isPresent()) {
       return Optional.empty();
     }
@@ -41,14 +41,17 @@ final class ConfigConflictTexts {
             + remedy(impact.declarations()));
   }
 
-  private static String remedy(Optional<ConfigFileDeclarations> declared) {
+  private static String remedy(Optional<ConfigFileDeclarations> declarations) {
     String blocks =
-        declared
-            .map(known -> known.blocks().stream().map("\n  "::concat).collect(Collectors.joining()))
+        declarations
+            .map(configFile ->
+                configFile.blockHeaders().stream()
+                    .map("\n  "::concat)
+                    .collect(Collectors.joining()))
             .map(" The configuration file has these blocks:"::concat)
             .orElse("");
     return ("remove the 'audit' or 'plugin' block mentioned in the log from each"
             + " node's configuration file, restart the nodes, and follow %s.%s")
-        .formatted(PAGE, blocks);
+        .formatted(MANUAL_PAGE, blocks);
   }
 }

@@ -1,6 +1,6 @@
 package vaultsnapshot.cli.restore;
 
-import static vaultsnapshot.cli.terminal.Rows.row;
+import static vaultsnapshot.cli.terminal.LabeledRows.row;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,83 +35,87 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
    * @param keepsRootTokens whether the cluster's current root tokens stay valid after the restore
    */
   String rows(boolean hasBackup, boolean backupIsNewer, boolean keepsRootTokens) {
-    RevertedCredentials credentials = consequences.credentials();
+    RevertedCredentials credentials = consequences.revertedCredentials();
     return row(
             "Keys",
-            listRisks(
+            formatRisks(
                 "These keys will be lost. Data encrypted with them can't be decrypted, and"
                     + " any Vault that uses them for auto-unseal will stay sealed after its next"
                     + " restart:",
-                credentials.lostKeys().stream().map(ConsequenceTexts::key).toList()))
+                credentials.lostKeys().stream().map(ConsequenceTexts::describeLostKey).toList()))
         + row(
             "Passwords",
-            list(
+            formatList(
                 "The passwords or keys of these items were changed after the snapshot. The restore puts the old ones back in Vault, but your databases and other systems expect the new ones, so logins may fail:",
                 credentials.revertedPasswords()),
-            list(
+            formatList(
                 "These static roles are due for rotation, so Vault will rotate their"
                     + " passwords as soon as it can log in to the database. Their clients must"
                     + " then read the new passwords:",
                 credentials.overdueRoles()))
-        + row("Repair", repair(hasBackup, backupIsNewer))
+        + row("Repair", repairAdvice(hasBackup, backupIsNewer))
         + row("Revoked", revivedTokensText())
         + row(
             "Expired",
-            leases(
-                consequences.isCompared()
+            formatLeases(
+                consequences.isComparedWithTarget()
                     ? "The restore discards recent renewals, so these tokens and leases (or their parent tokens) will expire immediately. Vault will delete their database and cloud users:"
                     : "The restore discards any renewals since the snapshot, so these tokens and leases will expire immediately. Vault will delete their database and cloud users:",
-                consequences.leases().expiring()))
+                consequences.leaseChanges().expiringLeases()))
         + row(
             "Orphaned",
-            leases(
+            formatLeases(
                 "These leases aren't in the snapshot, so Vault will never delete their database and cloud users. Revoke the leases with 'lease revoke -sync' before you restore:",
-                orphaned(false)),
-            leases(
+                orphanedLeases(false)),
+            formatLeases(
                 "These tokens aren't in the snapshot and will stop working"
                     + (keepsRootTokens ? ", except for root tokens, which stay valid:" : ":"),
-                orphaned(true)))
-        + row("", hint());
+                orphanedLeases(true)))
+        + row("", listAllHint());
   }
 
   /**
    * Returns the plan's "Access" row, which lists the access changes that the restore makes. The
    * plan shows it before all other changes.
    */
-  String access() {
+  String accessRow() {
     return row(
         "Access",
-        listRisks(
+        formatRisks(
             "The restore makes these access changes. Check who regains access:",
-            sortedAccess().map(this::describe).toList()));
+            sortedAccessChanges().map(this::describe).toList()));
   }
 
   /**
    * Returns a line for each risk, to repeat before the prompt. It is empty if that risk is absent.
    */
   List<String> recap() {
-    List<String> access =
-        sortedAccess().map(change -> Printable.shellWord(change.path().text())).toList();
+    List<String> accessPaths =
+        sortedAccessChanges().map(change -> Printable.shellWord(change.path().text())).toList();
     List<String> keys =
-        consequences.credentials().lostKeys().stream()
+        consequences.revertedCredentials().lostKeys().stream()
             .map(key -> Printable.shellWord(key.path()))
             .toList();
     List<String> passwords =
-        consequences.credentials().revertedPasswords().stream().map(Printable::shellWord).toList();
+        consequences.revertedCredentials().revertedPasswords().stream()
+            .map(Printable::shellWord)
+            .toList();
     return List.of(
-        ShortPathList.line("Access changes", access),
+        ShortPathList.line("Access changes", accessPaths),
         revivedTokensText().isEmpty() ? "" : "Makes revoked tokens valid again.",
         ShortPathList.line("Loses keys or key versions", keys),
         ShortPathList.line("Puts back old passwords that may no longer work", passwords));
   }
 
   /** Sorts rare kinds of item first, so that a few groups aren't hidden among many users. */
-  private Stream<Consequences.AccessRow> sortedAccess() {
-    Map<String, Long> siblings =
+  private Stream<Consequences.AccessRow> sortedAccessChanges() {
+    Map<String, Long> countsByParent =
         consequences.accessChanges().stream()
             .collect(Collectors.groupingBy(ConsequenceTexts::parentOf, Collectors.counting()));
     return consequences.accessChanges().stream()
-        .sorted(Comparator.comparingLong(each -> siblings.getOrDefault(parentOf(each), 0L)));
+        .sorted(
+            Comparator.comparingLong(
+                accessRow -> countsByParent.getOrDefault(parentOf(accessRow), 0L)));
   }
 
   private static String parentOf(Consequences.AccessRow row) {
@@ -119,12 +123,12 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
   }
 
   private String describe(Consequences.AccessRow row) {
-    List<String> details = new ArrayList<>(row.steps());
+    List<String> details = new ArrayList<>(row.descriptions());
     details.addAll(AccessTexts.describe(row.path(), row.change(), listLimit.showsAll()));
     return row.path().text() + (details.isEmpty() ? "" : ": " + String.join("; ", details));
   }
 
-  private static String key(RevertedCredentials.LostKey key) {
+  private static String describeLostKey(RevertedCredentials.LostKey key) {
     List<Long> versions = key.versions();
     if (versions.isEmpty()) {
       return key.path();
@@ -135,8 +139,8 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
             : ": versions %d to %d".formatted(versions.getFirst(), versions.getLast()));
   }
 
-  private String repair(boolean hasBackup, boolean backupIsNewer) {
-    if (!consequences.credentials().needsRepair()) {
+  private String repairAdvice(boolean hasBackup, boolean backupIsNewer) {
+    if (!consequences.revertedCredentials().needsRepair()) {
       return "";
     }
     if (hasBackup && backupIsNewer) {
@@ -150,42 +154,46 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
   private String revivedTokensText() {
     List<String> lines = new ArrayList<>();
     consequences
-        .leases()
+        .leaseChanges()
         .revivedRootTokens()
         .forEach(token -> lines.add("the root token that was created at " + token.createdAt()));
-    lines.addAll(byRole(consequences.leases().revived()));
-    return list(
+    lines.addAll(linesByRole(consequences.leaseChanges().revivedTokens()));
+    return formatList(
         "These tokens were revoked or used up after the snapshot, and will be valid again:", lines);
   }
 
-  private List<Lease> orphaned(boolean tokens) {
-    return consequences.leases().orphaned().stream()
-        .filter(lease -> lease.isToken() == tokens)
+  private List<Lease> orphanedLeases(boolean wantsTokens) {
+    return consequences.leaseChanges().orphanedLeases().stream()
+        .filter(lease -> lease.isToken() == wantsTokens)
         .toList();
   }
 
-  private String leases(String heading, List<Lease> leases) {
-    return list(heading, byRole(leases));
+  private String formatLeases(String heading, List<Lease> leases) {
+    return formatList(heading, linesByRole(leases));
   }
 
-  private List<String> byRole(List<Lease> leases) {
-    Map<String, List<Lease>> roles =
+  private List<String> linesByRole(List<Lease> leases) {
+    Map<String, List<Lease>> leasesByRole =
         leases.stream()
             .collect(Collectors.groupingBy(Lease::groupLabel, TreeMap::new, Collectors.toList()));
     List<String> lines = new ArrayList<>();
-    roles.forEach((role, own) -> {
+    leasesByRole.forEach((role, roleLeases) -> {
       lines.add(
-          role + ": " + Amounts.count(own.size(), own.getFirst().isToken() ? "token" : "lease"));
+          role
+              + ": "
+              + Amounts.count(
+                  roleLeases.size(), roleLeases.getFirst().isToken() ? "token" : "lease"));
       if (listAll) {
-        own.forEach(lease -> lines.add("  " + lease.id()));
+        roleLeases.forEach(lease -> lines.add("  " + lease.id()));
       }
     });
     return lines;
   }
 
-  private String hint() {
+  private String listAllHint() {
     boolean hasLeases =
-        !consequences.endedLeases().isEmpty() || !consequences.leases().revived().isEmpty();
+        !consequences.endedLeases().isEmpty()
+            || !consequences.leaseChanges().revivedTokens().isEmpty();
     return hasLeases && !listAll && listLimit.maxEntries() > 1
         ? "To list their lease IDs for 'vault lease revoke -sync', run the command with --dry-run --list-all before you restore."
         : "";
@@ -195,27 +203,28 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
    * Returns the heading {@code heading} followed by one indented line per member, or an empty
    * string if there are no members.
    */
-  String list(String heading, List<String> members) {
-    return list(heading, members, listLimit);
+  String formatList(String heading, List<String> members) {
+    return formatList(heading, members, listLimit);
   }
 
-  private static String list(String heading, List<String> members, ListLimit listLimit) {
+  private static String formatList(String heading, List<String> members, ListLimit listLimit) {
     return members.isEmpty()
         ? ""
         : heading
             + listLimit.shorten(members).stream()
-                .map(member -> "\n  " + printable(listLimit.shortenLine(member)))
+                .map(member -> "\n  " + escapeKeepingIndent(listLimit.shortenLine(member)))
                 .collect(Collectors.joining())
             + "\n";
   }
 
   /** Lists the first few members even if the plan then scrolls. */
-  private String listRisks(String heading, List<String> members) {
-    return list(heading, members, new ListLimit(Math.max(listLimit.maxEntries(), MIN_RISKS_SHOWN)));
+  private String formatRisks(String heading, List<String> members) {
+    return formatList(
+        heading, members, new ListLimit(Math.max(listLimit.maxEntries(), MIN_RISKS_SHOWN)));
   }
 
   /** Escapes a line for the terminal, and keeps its two-space indentation if it has one. */
-  private static String printable(String line) {
+  private static String escapeKeepingIndent(String line) {
     return (line.startsWith("  ") ? "  " : "") + Printable.escapeLine(line.strip());
   }
 }

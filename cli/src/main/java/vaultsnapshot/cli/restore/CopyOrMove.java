@@ -15,35 +15,37 @@ import vaultsnapshot.recovery.restore.check.SourceClusterState;
  * Finds out from the user whether a restore makes a test copy, or takes over the snapshot's leases.
  */
 record CopyOrMove(CommandContext context, SelectedSnapshot snapshot, ClusterComparison comparison) {
-  private static final String SAME_OR_CLONE =
+  private static final String SAME_OR_CLONE_ADVICE =
       "If this is the snapshot's cluster on new nodes, add --move. If it is a separate clone, add --copy, or it will rotate and delete credentials that the original still uses";
 
   /**
    * Asks if the answer matters, neither {@code --copy} nor {@code --move} was given, and there is a
    * terminal.
    */
-  SourceClusterState askIfUnknown(SourceClusterState known)
+  SourceClusterState askIfUnknown(SourceClusterState requestedState)
       throws IOException, InterruptedException {
-    SourceClusterState decided = known;
-    while (comparison.isUndecided(decided) && context.isInteractive()) {
+    SourceClusterState sourceState = requestedState;
+    while (comparison.isCopyOrMoveUndecided(sourceState) && context.isInteractive()) {
       context.print(
           "You are about to restore %s into %s."
-              .formatted(Printable.escapeLine(snapshot.location()), comparison.target().address()));
-      decided = mayBeSameCluster(comparison) ? askWhetherClone() : askWhetherSourceRuns();
+              .formatted(
+                  Printable.escapeLine(snapshot.location()),
+                  comparison.target().advertisedAddress()));
+      sourceState = mayBeSameCluster(comparison) ? askWhetherClone() : askWhetherSourceRuns();
     }
-    return decided;
+    return sourceState;
   }
 
   /** Refuses a script that hasn't chosen. */
-  void refuseUndecidedScript() throws IOException {
+  void requireInteractive() throws IOException {
     if (!context.isInteractive()) {
-      throw HostConfirmation.refusal(
+      throw HostConfirmation.refusalError(
           "--copy or --move is missing. The snapshot comes from %s. %s%s"
               .formatted(
-                  origin(),
+                  describeOrigin(),
                   forgeryWarning(" "),
                   mayBeSameCluster(comparison)
-                      ? SAME_OR_CLONE
+                      ? SAME_OR_CLONE_ADVICE
                       : "Check that VAULT_ADDR is the cluster whose data you want to replace. If the source cluster is still running, add --copy, which leaves its leases and static roles alone. If it is gone, add --move to take them over"));
     }
   }
@@ -52,12 +54,12 @@ record CopyOrMove(CommandContext context, SelectedSnapshot snapshot, ClusterComp
    * Warns if nobody has chosen. The default is a move, which harms a source cluster that is still
    * running.
    */
-  static String warning(RestorePlan plan) {
-    if (!plan.comparison().isUndecided(plan.sourceState())) {
+  static String undecidedWarning(RestorePlan plan) {
+    if (!plan.comparison().isCopyOrMoveUndecided(plan.sourceState())) {
       return "";
     }
     return mayBeSameCluster(plan.comparison())
-        ? SAME_OR_CLONE + "."
+        ? SAME_OR_CLONE_ADVICE + "."
         : "If the snapshot's source cluster is still running, add --copy. Without it, both clusters will manage the same database and cloud users, and this one will rotate or delete credentials that are still in use.\nIf the source cluster is gone, add --move.";
   }
 
@@ -65,7 +67,7 @@ record CopyOrMove(CommandContext context, SelectedSnapshot snapshot, ClusterComp
    * A cluster whose nodes were replaced is "still running", but must not become a copy of itself.
    */
   private static boolean mayBeSameCluster(ClusterComparison comparison) {
-    return comparison.source() == ClusterComparison.SourceRelation.OTHER_NODES;
+    return comparison.sourceRelation() == ClusterComparison.SourceRelation.OTHER_NODES;
   }
 
   /** The answer is a word, so that a habitual "y" decides nothing. */
@@ -79,7 +81,7 @@ Type same or clone: \
 """
             .formatted(
                 Printable.escapeLine(String.join(", ", comparison.meta().nodes())),
-                comparison.target().address());
+                comparison.target().advertisedAddress());
     return switch (context.ask(question, "same or clone").toLowerCase(Locale.ROOT)) {
       case "same" -> SourceClusterState.IS_GONE;
       case "clone" -> SourceClusterState.RUNS;
@@ -95,7 +97,7 @@ The snapshot comes from %s. %sWhat happens next depends on whether that cluster 
   no   This cluster takes over. It gets the leases, and deletes their database and cloud users when they expire.
 Is that cluster still running? (y/n): \
 """
-            .formatted(origin(), forgeryWarning("\n"));
+            .formatted(describeOrigin(), forgeryWarning("\n"));
     return switch (context.ask(question, "yes or no").toLowerCase(Locale.ROOT)) {
       case "y", "yes" -> SourceClusterState.RUNS;
       case "n", "no" -> SourceClusterState.IS_GONE;
@@ -104,17 +106,17 @@ Is that cluster still running? (y/n): \
   }
 
   private String forgeryWarning(String separator) {
-    return comparison.hasUnprovenId() ? RestoreTexts.MAY_BE_FORGED + separator : "";
+    return comparison.hasUnprovenClusterId() ? RestoreTexts.FORGERY_WARNING + separator : "";
   }
 
-  private String origin() {
-    if (comparison.hasUnprovenId()) {
+  private String describeOrigin() {
+    if (comparison.hasUnprovenClusterId()) {
       return "a cluster that has none of this cluster's keys, although it claims this cluster's ID";
     }
     // If the target has the same addresses, as after a rebuild, they wouldn't tell the user which
     // cluster is meant.
     return Collections.disjoint(comparison.meta().nodes(), comparison.target().raftAddresses())
-        ? RestoreTexts.origin(snapshot, comparison)
+        ? RestoreTexts.describeOrigin(snapshot, comparison)
         : "another cluster that had the same node addresses as this one";
   }
 }

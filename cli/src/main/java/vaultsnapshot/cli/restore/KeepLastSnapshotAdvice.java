@@ -26,20 +26,23 @@ final class KeepLastSnapshotAdvice {
    * Returns the step, or nothing if the restored snapshot isn't one of the function's. Call this
    * before the restore, because later backups have the same cluster ID.
    */
-  static Optional<String> step(CommandContext context, SelectedSnapshot restored)
+  static Optional<String> findStep(CommandContext context, SelectedSnapshot restoredSnapshot)
       throws InterruptedException {
-    if (!(restored instanceof SnapshotInBucket stored) || stored.clusterId().isEmpty()) {
+    if (!(restoredSnapshot instanceof SnapshotInBucket bucketSnapshot)
+        || bucketSnapshot.clusterId().isEmpty()) {
       return Optional.empty();
     }
-    SnapshotCatalog catalog = stored.connection().catalog().withDeadline(Deadlines.forLookup());
+    SnapshotCatalog catalog =
+        bucketSnapshot.connection().catalog().withDeadline(Deadlines.forLookup());
     try {
-      for (ListedSnapshot listed : catalog.list()) {
-        if (!listed.isMisdated()
+      for (ListedSnapshot listedSnapshot : catalog.list()) {
+        if (!listedSnapshot.isMisdated()
             && catalog
-                .find(listed.name())
+                .find(listedSnapshot.name())
                 .flatMap(BucketObject::clusterId)
-                .equals(stored.clusterId())) {
-          return Optional.of(describe(context, stored.connection().settings(), listed.name()));
+                .equals(bucketSnapshot.clusterId())) {
+          return Optional.of(
+              keepAdvice(context, bucketSnapshot.connection().settings(), listedSnapshot.name()));
         }
       }
       return Optional.empty();
@@ -49,11 +52,11 @@ final class KeepLastSnapshotAdvice {
     }
   }
 
-  private static String describe(
-      CommandContext context, StorageSettings storage, SnapshotName last) {
+  private static String keepAdvice(
+      CommandContext context, StorageSettings storage, SnapshotName lastSnapshot) {
     return "The cluster's last snapshot from before this restore, %s, can expire within days. To keep it, run:"
-            .formatted(Printable.escapeLine(last.key()))
-        + Stream.of(last.key(), last.receiptKey())
+            .formatted(Printable.escapeLine(lastSnapshot.key()))
+        + Stream.of(lastSnapshot.key(), lastSnapshot.receiptKey())
             .map(key ->
                 "\n  aws s3api put-object-tagging --bucket %s --key %s --tagging 'TagSet=[{Key=retention,Value=kept}]'%s"
                     .formatted(

@@ -12,22 +12,26 @@ import vaultsnapshot.recovery.restore.consequences.Consequences;
 import vaultsnapshot.recovery.restore.consequences.ItemChanges;
 
 /** Describes the changes since a snapshot, which a restore reverts. */
-record LostItems(ItemChanges items, List<Consequences.AccessRow> access) {
+record LostItems(ItemChanges items, List<Consequences.AccessRow> accessChanges) {
 
   /** Returns the counts, followed by the {@link #summary}. */
-  String inPlan() {
-    long all = items.added() + items.changed() + items.deleted();
-    if (all == 0) {
+  String planText() {
+    long changeCount = items.addedCount() + items.changedCount() + items.deletedCount();
+    if (changeCount == 0) {
       return "No items have changed since the snapshot.\n" + summary();
     }
 
     String counts =
         "Changes to %s since the snapshot: %d added, %d changed, %d deleted. To review them, run 'vault-snapshot diff' with this snapshot.\n"
-            .formatted(Amounts.count(all, "item"), items.added(), items.changed(), items.deleted());
-    if (items.insideMounts() > 0) {
+            .formatted(
+                Amounts.count(changeCount, "item"),
+                items.addedCount(),
+                items.changedCount(),
+                items.deletedCount());
+    if (items.countInsideMounts() > 0) {
       counts +=
           "This total includes %s inside added or deleted mounts, so 'diff' will show a lower total.\n"
-              .formatted(Amounts.count(items.insideMounts(), "item"));
+              .formatted(Amounts.count(items.countInsideMounts(), "item"));
     }
     return counts + summary();
   }
@@ -39,30 +43,30 @@ record LostItems(ItemChanges items, List<Consequences.AccessRow> access) {
       return paths;
     }
 
-    String unread =
+    String namespaceWarning =
         "The CLI couldn't read these namespaces. Any changes in them will also be lost: "
             + Printable.escapeLine(String.join(", ", items.uncomparedNamespaces()));
-    return (paths + "\n" + unread).strip();
+    return (paths + "\n" + namespaceWarning).strip();
   }
 
   /** The largest mounts come first. Access changes come last, because they have their own row. */
   private List<String> paths() {
     Set<String> accessPaths =
-        access.stream().map(row -> row.path().text()).collect(Collectors.toSet());
+        accessChanges.stream().map(row -> row.path().text()).collect(Collectors.toSet());
     Comparator<Change> order =
-        Comparator.comparingLong(LostItems::entriesOf)
+        Comparator.comparingLong(LostItems::itemCountOf)
             .reversed()
             .thenComparing(change -> accessPaths.contains(change.path()));
-    return items.addedOrChanged().stream().sorted(order).map(LostItems::describe).toList();
+    return items.addedOrChangedItems().stream().sorted(order).map(LostItems::describe).toList();
   }
 
   private static String describe(Change change) {
     String path = Printable.shellWord(change.path());
-    long entries = entriesOf(change);
-    return entries == 0 ? path : path + " with " + Amounts.count(entries, "item");
+    long itemCount = itemCountOf(change);
+    return itemCount == 0 ? path : path + " with " + Amounts.count(itemCount, "item");
   }
 
-  private static long entriesOf(Change change) {
+  private static long itemCountOf(Change change) {
     return change.entries().orElse(0L);
   }
 }

@@ -24,136 +24,142 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
 
 /** Texts that {@code restore} prints after the user has confirmed. */
 final class NextSteps {
-  private static final String NEW_SPARE_KEY =
+  private static final String NEW_SPARE_KEY_STEP =
       "Create a new spare key after this cluster's first backup, so that you can decrypt its snapshots if its KMS key is lost. Your old spare key works only for the old cluster's snapshots:";
 
-  private static final String POSSIBLE_PAUSE =
+  private static final String END_PAUSE_STEP =
       "If clients get HTTP 429, the snapshot may have been taken while 'recover' or 'undo' was blocking them with rate limit quotas. To unblock them, run:";
 
   private NextSteps() {}
 
   /** Returns the message that says where the pre-restore backup is, and how to roll back to it. */
-  static String describeBackup(RestorePlan plan, String backup, CommandRenderer commands) {
+  static String describeBackup(RestorePlan plan, String backupLocation, CommandRenderer commands) {
     ClusterComparison comparison = plan.comparison();
     if (comparison.target().contents().isEmpty()) {
       return "Backed up this new cluster's current data (only the default mounts and policies) to %s"
-          .formatted(backup);
+          .formatted(backupLocation);
     }
     // Warn that the snapshot's root tokens can survive a rollback. The rollback re-encrypts the
     // backup for this cluster, and such a restore keeps all root tokens that the cluster has at
     // that time.
-    String rootTokens =
-        comparison.source() == ClusterComparison.SourceRelation.TARGET
+    String rootTokenWarning =
+        comparison.sourceRelation() == ClusterComparison.SourceRelation.TARGET
                 || plan.sourceState() == SourceClusterState.RUNS
             ? ""
             : "\nIf the snapshot is from another cluster, its root tokens can still work here after a rollback. The rollback prints the commands that revoke them.";
-    return "Backed up the current data. " + rollback(comparison, backup, commands) + rootTokens;
+    return "Backed up the current data. "
+        + rollbackAdvice(comparison, backupLocation, commands)
+        + rootTokenWarning;
   }
 
-  static String rollback(ClusterComparison comparison, String backup, CommandRenderer commands) {
+  static String rollbackAdvice(
+      ClusterComparison comparison, String backupLocation, CommandRenderer commands) {
     // The rollback command needs --move after restoring another cluster's snapshot, because the CLI
     // then can't tell that the backup was taken from this cluster.
     return "To roll back this restore, run:"
-        + (comparison.source() == ClusterComparison.SourceRelation.OTHER_CLUSTER
-            ? commands.line("restore", backup, "--move")
-            : commands.line("restore", backup));
+        + (comparison.sourceRelation() == ClusterComparison.SourceRelation.OTHER_CLUSTER
+            ? commands.line("restore", backupLocation, "--move")
+            : commands.line("restore", backupLocation));
   }
 
   /**
    * Returns advice on choosing another snapshot, in case the user restored the wrong one.
    *
-   * @param begin the time at which this restore began
+   * @param startedAt the time at which this restore began
    * @param historyOption the option that selected other tools' backups, or an empty string
    */
   static String otherSnapshotAdvice(
-      ClusterComparison comparison, Instant begin, String historyOption) {
+      ClusterComparison comparison, Instant startedAt, String historyOption) {
     // If the target cluster was empty, recommend a snapshot from before the old cluster was lost. A
     // scheduled backup may since have stored the new cluster's empty data.
-    String limit =
+    String cutoffText =
         comparison.target().contents().isEmpty()
             ? "the old cluster was lost"
-            : "this restore began (" + begin.truncatedTo(ChronoUnit.SECONDS) + ")";
+            : "this restore began (" + startedAt.truncatedTo(ChronoUnit.SECONDS) + ")";
     return "If this was the wrong snapshot, run 'vault-snapshot list%s' and restore another one taken before %s. Avoid 'newest': backups after that time may contain the data that you just restored."
-        .formatted(historyOption, limit);
+        .formatted(historyOption, cutoffText);
   }
 
   /**
    * Returns the result of a restore, followed by a numbered list of next steps.
    *
-   * @param repairs the steps that save or recover what is newer than the snapshot, such as keys and
-   *     passwords. They come before the steps for clients, which depend on them
+   * @param repairSteps the steps that save or recover what is newer than the snapshot, such as keys
+   *     and passwords. They come before the steps for clients, which depend on them
    */
   static String resultAndSteps(
       RestorePlan plan,
       RestoreResult result,
-      List<String> repairs,
+      List<String> repairSteps,
       boolean needsSpareKey,
       CommandRenderer commands,
       ListLimit listLimit) {
     ClusterComparison comparison = plan.comparison();
-    String report = WarningTexts.report(plan.payload().report(), listLimit);
-    boolean newCluster = comparison.hasNewClusterOption() && !plan.isRewritten();
+    String rewriteRows = WarningTexts.formatRewriteReport(plan.payload().report(), listLimit);
+    boolean isPlainIntoNewCluster = comparison.hasNewClusterOption() && !plan.isRewritten();
     String outcome =
-        newCluster && result.sealed()
+        isPlainIntoNewCluster && result.isSealed()
             ? "The node accepted the snapshot and sealed itself. This is expected with --new-cluster.\n"
-                + report
-            : headline(result, report)
-                + report
-                + checks(result, listLimit)
-                + pause(plan, result, commands);
-    outcome += RestoreTexts.reminders(plan);
+                + rewriteRows
+            : headline(result, rewriteRows)
+                + rewriteRows
+                + mountAndPolicyRows(result, listLimit)
+                + pauseMessage(plan, result, commands);
+    outcome += RestoreTexts.lastingWarningsRow(plan);
     RevocationTexts revocations = new RevocationTexts(plan.target(), commands);
     List<String> steps = new ArrayList<>();
-    if (newCluster) {
-      steps.addAll(completeNewCluster(comparison, plan.nodes().getLast(), commands));
+    if (isPlainIntoNewCluster) {
+      steps.addAll(newClusterSteps(comparison, plan.nodes().getLast(), commands));
     } else {
       if (!result.nodesToRestart().isEmpty()) {
         steps.add(RestoreTexts.unavailableNodesWarning(plan));
-        steps.add(restarts(comparison, result.nodesToRestart()));
-      } else if (result.mounts().errorsByMount().isEmpty()) {
+        steps.add(restartStep(comparison, result.nodesToRestart()));
+      } else if (result.mountCheck().errorsByMount().isEmpty()) {
         // Say this only if all mounts respond, because repairing a mount can require a restart.
         outcome += "No node needs a restart.\n";
       }
-      steps.add(checkCluster(plan));
+      steps.add(clusterCheckStep(plan));
       plan.impact()
           .operatorLogin()
-          .ifPresent(access -> steps.add(revocations.revokeKeptRootTokens(access)));
+          .ifPresent(operatorLogin -> steps.add(revocations.keptRootTokensStep(operatorLogin)));
       steps.add(RestoreTexts.selfSealedNamespacesWarning(plan));
     }
-    if (result.sealed()) {
-      VersionTexts.ifNoNodeIsActive(plan).ifPresent(steps::add);
-      steps.add(POSSIBLE_PAUSE + commands.line("end-pause"));
+    if (result.isSealed()) {
+      VersionTexts.noActiveNodeAdvice(plan).ifPresent(steps::add);
+      steps.add(END_PAUSE_STEP + commands.line("end-pause"));
     }
     steps.addAll(SettingsTexts.steps(plan, commands));
-    steps.addAll(repairs);
+    steps.addAll(repairSteps);
     if (plan.sourceState() != SourceClusterState.RUNS) {
       steps.addAll(
-          revocations.revokeRevivedTokens(
+          revocations.revivedTokenSteps(
               plan.impact()
                   .consequences()
-                  .filter(Consequences::isCompared)
-                  .map(Consequences::leases),
+                  .filter(Consequences::isComparedWithTarget)
+                  .map(Consequences::leaseChanges),
               listLimit));
       plan.impact()
           .consequences()
-          .flatMap(found ->
-              AccessTexts.destroyAdvice(
-                  found.accessChanges().stream().map(Consequences.AccessRow::change).toList(), ""))
+          .flatMap(consequences ->
+              AccessTexts.destroySecretIdsAdvice(
+                  consequences.accessChanges().stream()
+                      .map(Consequences.AccessRow::change)
+                      .toList(),
+                  ""))
           .ifPresent(steps::add);
-      String lockout = ClientTexts.lockout(plan.target().cliProgram(), commands);
-      steps.addAll(ClientTexts.steps(plan.impact().consequences(), lockout, listLimit));
+      String lockoutStep = ClientTexts.lockoutStep(plan.target().cliProgram(), commands);
+      steps.addAll(ClientTexts.steps(plan.impact().consequences(), lockoutStep, listLimit));
     }
     if (needsSpareKey) {
-      steps.add(NEW_SPARE_KEY + CommandRenderer.plain().line("spare-key"));
+      steps.add(NEW_SPARE_KEY_STEP + CommandRenderer.plain().line("spare-key"));
     }
-    return outcome + numbered(steps);
+    return outcome + formatSteps(steps);
   }
 
   /**
    * Formats the steps as a numbered list under "Next steps:", skipping empty ones. Continuation
    * lines are indented to align with their step's text.
    */
-  static String numbered(List<String> steps) {
+  static String formatSteps(List<String> steps) {
     StringBuilder text = new StringBuilder("Next steps:");
     int number = 1;
     for (String step : steps) {
@@ -165,48 +171,55 @@ final class NextSteps {
     return text.toString();
   }
 
-  private static String checkCluster(RestorePlan plan) {
+  private static String clusterCheckStep(RestorePlan plan) {
     return """
     Check the cluster. %s
       export VAULT_ADDR=%s
       %s operator raft list-peers\
     """
         .formatted(
-            login(plan), word(plan.target().addressForCommands()), plan.target().cliProgram());
+            loginAdvice(plan),
+            quoteAddress(plan.target().addressForCommands()),
+            plan.target().cliProgram());
   }
 
-  private static String login(RestorePlan plan) {
-    List<String> kept = new ArrayList<>();
-    if (plan.impact().operatorLogin().filter(OperatorLogin::keepsKeys).isPresent()) {
-      kept.add(plan.target().seal().isShamir() ? "unseal keys" : "recovery keys");
+  private static String loginAdvice(RestorePlan plan) {
+    List<String> keptCredentials = new ArrayList<>();
+    if (plan.impact()
+        .operatorLogin()
+        .filter(OperatorLogin::keepsUnsealOrRecoveryKeys)
+        .isPresent()) {
+      keptCredentials.add(plan.target().seal().isShamir() ? "unseal keys" : "recovery keys");
     }
     if (plan.impact().operatorLogin().filter(OperatorLogin::keepsRootTokens).isPresent()) {
-      kept.add("root tokens");
+      keptCredentials.add("root tokens");
     }
     if (plan.sourceState() == SourceClusterState.RUNS) {
-      return (kept.isEmpty()
+      return (keptCredentials.isEmpty()
               ? ""
-              : "This cluster kept its own %s. ".formatted(String.join(" and ", kept)))
+              : "This cluster kept its own %s. ".formatted(String.join(" and ", keptCredentials)))
           + "The source's passwords and secret IDs work here too, but its tokens don't.";
     }
-    String old =
+    String revivedLoginsText =
         "The snapshot's root tokens and users are valid again, including those that were"
             + " later revoked or deleted.";
-    return kept.isEmpty()
-        ? "Log in with a token or user that existed when the snapshot was taken. " + old
-        : "This cluster kept its %s. %s".formatted(String.join(" and ", kept), old);
+    return keptCredentials.isEmpty()
+        ? "Log in with a token or user that existed when the snapshot was taken. "
+            + revivedLoginsText
+        : "This cluster kept its %s. %s"
+            .formatted(String.join(" and ", keptCredentials), revivedLoginsText);
   }
 
-  private static String checks(RestoreResult result, ListLimit listLimit) {
-    return RestoreTexts.mounts(result.mounts(), listLimit)
-        + RestoreTexts.policies(result.policies(), listLimit);
+  private static String mountAndPolicyRows(RestoreResult result, ListLimit listLimit) {
+    return RestoreTexts.mountRows(result.mountCheck(), listLimit)
+        + RestoreTexts.policyRows(result.policyCheck(), listLimit);
   }
 
-  private static String headline(RestoreResult result, String report) {
+  private static String headline(RestoreResult result, String rewriteRows) {
     if (!result.isUsable()) {
       return "The cluster has the snapshot's data, but clients can't use all of it yet. Fix the problems listed here.\n";
     }
-    return report.isEmpty()
+    return rewriteRows.isEmpty()
         ? "Restored.\n"
         : "Restored, with these differences from the snapshot:\n";
   }
@@ -215,26 +228,27 @@ final class NextSteps {
    * Returns the message for a snapshot that was taken during a pause, and so contains its rate
    * limit quotas.
    */
-  private static String pause(RestorePlan plan, RestoreResult result, CommandRenderer commands) {
-    if (result.pause().equals(PauseState.NONE)) {
+  private static String pauseMessage(
+      RestorePlan plan, RestoreResult result, CommandRenderer commands) {
+    if (result.pauseState().equals(PauseState.NONE)) {
       return "";
     }
-    if (result.pause().equals(PauseState.UNKNOWN)) {
+    if (result.pauseState().equals(PauseState.UNKNOWN)) {
       return "The cluster is rejecting requests. The snapshot may have been taken while 'recover' or 'undo' was blocking clients with rate limit quotas. To unblock them, wait until a node is active, log in as an administrator and run: "
           + commands.inline("end-pause")
           + "\n";
     }
     if (result
-        .pause()
+        .pauseState()
         .equals(new PauseState(PauseState.Clients.PAUSE_ENDED, List.of(), List.of()))) {
       return "This snapshot was taken while 'recover' or 'undo' was blocking clients with rate limit quotas. The CLI has reset those quotas, so no action is needed.\n";
     }
     return "This snapshot was taken while 'recover' or 'undo' was blocking clients with rate limit quotas, so the restore brought those quotas back. "
-        + StageTexts.describePauseState(result.pause(), plan.target().cliProgram())
+        + StageTexts.describePauseState(result.pauseState(), plan.target().cliProgram())
         + "\n";
   }
 
-  private static String restarts(ClusterComparison comparison, List<Node> nodes) {
+  private static String restartStep(ClusterComparison comparison, List<Node> nodes) {
     Seal seal = comparison.target().seal();
     return "Restart these nodes in this order, so that each uses the restored data. Each must be unsealed before you restart the next one."
         + (seal.isShamir() ? " Repeat the unseal command for each key share." : "")
@@ -249,26 +263,31 @@ final class NextSteps {
             .map(node ->
                 "\n  %s:\n    %s\n    %s"
                     .formatted(
-                        name(node), restart(comparison, node), unseal(comparison, node, seal)))
+                        describeNode(node),
+                        restartCommand(comparison, node),
+                        unsealCommand(comparison, node, seal)))
             .collect(Collectors.joining());
   }
 
-  static String name(Node node) {
+  static String describeNode(Node node) {
     return Printable.escapeLine("%s (Raft address %s)".formatted(node.id(), node.raftAddress()));
   }
 
-  private static List<String> completeNewCluster(
+  private static List<String> newClusterSteps(
       ClusterComparison comparison, Node node, CommandRenderer commands) {
     Seal seal = comparison.snapshotOrigin().seal();
     return List.of(
         "%s Restart Vault on %s:\n  %s"
-            .formatted(RestoreTexts.newSeal(comparison), name(node), restart(comparison, node)),
+            .formatted(
+                RestoreTexts.sealChangeAdvice(comparison),
+                describeNode(node),
+                restartCommand(comparison, node)),
         "%s. If it stays sealed, check its log to see whether it applied the snapshot.\n  %s"
             .formatted(
                 seal.isShamir()
                     ? "Unseal the node with the keys that were valid when the snapshot was taken"
                     : "Check that the node has unsealed itself",
-                unseal(comparison, node, seal)),
+                unsealCommand(comparison, node, seal)),
         "Start Vault on each remaining node with an empty data directory. Join it to the cluster%s:%s"
             .formatted(
                 seal.isShamir() ? ", and unseal it with the same keys" : "",
@@ -277,7 +296,7 @@ final class NextSteps {
                     .line("raft", "join", node.address().toString())));
   }
 
-  private static String restart(ClusterComparison comparison, Node node) {
+  private static String restartCommand(ClusterComparison comparison, Node node) {
     return // Unlike a URL, ssh takes an IPv6 address without brackets.
     "ssh "
         + Printable.shellWord(node.host().replaceAll("[\\[\\]]", ""))
@@ -286,15 +305,15 @@ final class NextSteps {
   }
 
   /** Returns the command that unseals the node, or shows whether it has unsealed itself. */
-  private static String unseal(ClusterComparison comparison, Node node, Seal seal) {
+  private static String unsealCommand(ClusterComparison comparison, Node node, Seal seal) {
     return comparison.target().cliProgram()
         + (seal.isShamir() ? " operator unseal -address=" : " status -address=")
         + (node.sharesAddress()
             ? Printable.shellWord(node.address().getScheme() + "://" + node.host() + ":PORT")
-            : word(node.address()));
+            : quoteAddress(node.address()));
   }
 
-  private static String word(URI node) {
+  private static String quoteAddress(URI node) {
     return Printable.shellWord(node.toString());
   }
 }

@@ -7,17 +7,17 @@ import java.util.Deque;
 
 /** Decrypted snapshots and temporary files, which are closed in reverse order of opening. */
 final class OpenResources implements Closeable {
-  private final Deque<Closeable> open = new ArrayDeque<>();
+  private final Deque<Closeable> resources = new ArrayDeque<>();
 
   void add(Closeable resource) {
-    open.push(resource);
+    resources.push(resource);
   }
 
   /** Closes all resources even if one fails, so that no key stays in memory. */
   @Override
   public void close() throws IOException {
-    if (!open.isEmpty()) {
-      try (Closeable _ = open.removeLast()) {
+    if (!resources.isEmpty()) {
+      try (Closeable _ = resources.removeLast()) {
         close();
       }
     }

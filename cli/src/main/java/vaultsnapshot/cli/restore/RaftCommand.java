@@ -55,10 +55,10 @@ public record RaftCommand(CommandContext context) {
                 .strip());
         return ExitCode.SUCCESS;
       }
-      TextTable table = new TextTable().row("NODE", "ADDRESS", "STATE", "VOTER");
+      TextTable table = new TextTable().addRow("NODE", "ADDRESS", "STATE", "VOTER");
       for (RaftPeer peer : peers) {
         String state = peer.leader() ? "leader" : "follower";
-        table.row(peer.nodeId(), peer.address(), state, Boolean.toString(peer.voter()));
+        table.addRow(peer.nodeId(), peer.address(), state, Boolean.toString(peer.voter()));
       }
       context.print(table.text());
       return ExitCode.SUCCESS;
@@ -110,7 +110,7 @@ public record RaftCommand(CommandContext context) {
               description = {"The leader's address, such as", "https://vault-1.example.com:8200."})
           URI leader)
       throws IOException, InterruptedException {
-    VaultSettings settings = settings();
+    VaultSettings settings = readSettings();
     URI node = settings.addresses().getFirst();
     try (VaultClient vault = new VaultClient(settings, Deadlines.forLookup())) {
       if (settings.clientCertificate().isPresent()) {
@@ -123,21 +123,21 @@ public record RaftCommand(CommandContext context) {
           .describeSkippedCaCertificates()
           .ifPresent(skipped ->
               context.warn("Warning: %s. They aren't sent to %s.".formatted(skipped, node)));
-      SealStatus before = SystemApi.of(vault).readSealStatus(node);
+      SealStatus statusBeforeJoin = SystemApi.of(vault).readSealStatus(node);
       SystemApi.of(vault).join(node, leader);
-      context.print(describeJoin(node, before));
+      context.print(describeJoin(node, statusBeforeJoin));
       return ExitCode.SUCCESS;
     }
   }
 
-  private static String describeJoin(URI node, SealStatus before) {
+  private static String describeJoin(URI node, SealStatus statusBeforeJoin) {
     // Vault also reports success if the node already belongs to a cluster. Detect that by its seal
     // status: a new node with Raft storage is sealed before it joins.
-    if (!before.sealed() && before.storageType().equals(Optional.of("raft"))) {
+    if (!statusBeforeJoin.sealed() && statusBeforeJoin.storageType().equals(Optional.of("raft"))) {
       return node
           + " already belongs to a cluster, so nothing was changed. Set VAULT_ADDR to the new node that you want to add.";
     }
-    return !before.type().equals("shamir")
+    return !statusBeforeJoin.type().equals("shamir")
         ? node + " will auto-unseal and complete the join."
         : "To complete the join, unseal " + node + " with the cluster's unseal keys.";
   }
@@ -148,7 +148,7 @@ public record RaftCommand(CommandContext context) {
       footer = {"  vault-snapshot raft bootstrap", "  vault-snapshot raft peers"},
       description = "Bootstrap a Raft cluster at VAULT_ADDR (ha_storage \"raft\" only).")
   int bootstrap() throws IOException, InterruptedException {
-    VaultSettings settings = settings();
+    VaultSettings settings = readSettings();
     URI node = settings.addresses().getFirst();
     try (VaultClient vault = new VaultClient(settings, Deadlines.forLookup())) {
       SystemApi.of(vault).bootstrap(node);
@@ -157,7 +157,7 @@ public record RaftCommand(CommandContext context) {
     }
   }
 
-  private VaultSettings settings() throws InvalidInputException {
+  private VaultSettings readSettings() throws InvalidInputException {
     Environment environment = context.environment();
     VaultSettings settings = VaultVariables.settings(environment);
     environment.problems().throwIfAny("Configuration error");

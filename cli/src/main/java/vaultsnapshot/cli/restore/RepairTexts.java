@@ -14,20 +14,21 @@ import vaultsnapshot.recovery.restore.consequences.RevertedCredentials.Repair;
  * The commands that a user can run after a restore to recover newer keys and passwords from the
  * pre-restore backup.
  *
- * @param backup the S3 URI or file path of the pre-restore backup
+ * @param backupLocation the S3 URI or file path of the pre-restore backup
  */
-record RepairTexts(RevertedCredentials credentials, String backup, CommandRenderer commands) {
+record RepairTexts(
+    RevertedCredentials credentials, String backupLocation, CommandRenderer commands) {
   /** Returns the repair steps in order. A step that doesn't apply is an empty string. */
   List<String> steps() {
-    return List.of(safeRepair(), newNamespaces(), replacedVersions());
+    return List.of(revertedCredentialsStep(), removedNamespacesStep(), replacedKeyVersionsStep());
   }
 
-  private String safeRepair() {
+  private String revertedCredentialsStep() {
     if (credentials.pathsToRecover().isEmpty()) {
       return "";
     }
     return "The restore reverted keys and passwords that your encrypted data and external systems still need. Once all nodes are running, recover the newer ones from the pre-restore backup:"
-        + recover(credentials.pathsToRecover(), "--overwrite", "--old-credentials")
+        + recoverCommand(credentials.pathsToRecover(), "--overwrite", "--old-credentials")
         + "\nIf you restored because of an attack, review the plan of the 'recover' command above before you confirm. It also brings back these items' newer settings, which the attacker may have changed.";
   }
 
@@ -35,7 +36,7 @@ record RepairTexts(RevertedCredentials credentials, String backup, CommandRender
    * Returns the step that recreates removed namespaces, parents first, and recovers their keys.
    * Only OpenBao has namespaces.
    */
-  private String newNamespaces() {
+  private String removedNamespacesStep() {
     List<LostKey> keys = credentials.lostKeys(Repair.IN_NEW_NAMESPACE);
     if (keys.isEmpty()) {
       return "";
@@ -43,17 +44,17 @@ record RepairTexts(RevertedCredentials credentials, String backup, CommandRender
     Set<String> namespaces = new TreeSet<>();
     keys.forEach(key -> namespaces.addAll(key.missingNamespaces()));
     return "The restore removed namespaces that were created after the snapshot, along with their keys. To get those keys back, recreate the namespaces and recover their secrets engines from the pre-restore backup:"
-        + namespaces.stream().map(this::create).collect(Collectors.joining())
-        + recover(keys.stream().map(LostKey::pathToRecover).distinct().toList());
+        + namespaces.stream().map(this::createNamespaceCommand).collect(Collectors.joining())
+        + recoverCommand(keys.stream().map(LostKey::pathToRecover).distinct().toList());
   }
 
-  private String create(String namespace) {
-    int slash = namespace.lastIndexOf('/');
+  private String createNamespaceCommand(String namespace) {
+    int slashIndex = namespace.lastIndexOf('/');
     List<String> words = new ArrayList<>(List.of("namespace", "create"));
-    if (slash >= 0) {
-      words.add("-namespace=" + namespace.substring(0, slash));
+    if (slashIndex >= 0) {
+      words.add("-namespace=" + namespace.substring(0, slashIndex));
     }
-    words.add(namespace.substring(slash + 1));
+    words.add(namespace.substring(slashIndex + 1));
     return commands.vaultCliLine("bao", words);
   }
 
@@ -61,7 +62,7 @@ record RepairTexts(RevertedCredentials credentials, String backup, CommandRender
    * Suggests recovering trimmed or recreated transit keys under a second name, because the trim or
    * recreation may be the reason for the restore.
    */
-  private String replacedVersions() {
+  private String replacedKeyVersionsStep() {
     List<String> paths =
         credentials.lostKeys(Repair.REPLACES_VERSIONS).stream().map(LostKey::path).toList();
     if (paths.isEmpty()) {
@@ -69,15 +70,15 @@ record RepairTexts(RevertedCredentials credentials, String backup, CommandRender
     }
     return "These transit keys were trimmed or recreated after the snapshot, so the restored keys can't decrypt recent data. To decrypt that data, recover each newer key under a second name:"
         + paths.stream()
-            .map(path -> recover(List.of(path), "--to", path + "-newer"))
+            .map(path -> recoverCommand(List.of(path), "--to", path + "-newer"))
             .collect(Collectors.joining())
         + "\nTo overwrite the restored key with the newer key instead, use --overwrite --old-credentials in place of --to. Data encrypted with the overwritten key may become unreadable.";
   }
 
-  private String recover(List<String> paths, String... options) {
+  private String recoverCommand(List<String> paths, String... options) {
     List<String> words = new ArrayList<>(List.of("recover"));
     words.addAll(paths);
-    words.addAll(List.of("--snapshot", backup));
+    words.addAll(List.of("--snapshot", backupLocation));
     words.addAll(List.of(options));
     return commands.inRootNamespace().line(words);
   }

@@ -23,7 +23,7 @@ record RestoreArguments(
     boolean listAll) {
 
   /** Checks the value of {@code --confirm}, or asks for the cluster's host name. */
-  void confirm(CommandContext context, ClusterComparison comparison)
+  void requireConfirmation(CommandContext context, ClusterComparison comparison)
       throws IOException, InterruptedException {
     HostConfirmation.require(
         context,

@@ -1,6 +1,6 @@
 package vaultsnapshot.cli.restore;
 
-import static vaultsnapshot.cli.terminal.Rows.row;
+import static vaultsnapshot.cli.terminal.LabeledRows.row;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ import vaultsnapshot.recovery.snapshot.seal.Seal;
  * failed checks in its result.
  */
 final class RestoreTexts {
-  static final String MAY_BE_FORGED =
+  static final String FORGERY_WARNING =
       "Unless an earlier restore replaced this cluster's keys, the snapshot is forged, and restoring it lets its author log in here.";
 
   private RestoreTexts() {}
@@ -46,31 +46,31 @@ final class RestoreTexts {
   /**
    * Returns the restore's plan, which shows what will be replaced or lost, for the user to confirm.
    */
-  static String plan(
+  static String formatPlan(
       SelectedSnapshot snapshot,
       Optional<Instant> takenAt,
       RestorePlan plan,
-      DamageTexts damage,
+      DamageTexts damageTexts,
       Optional<SafetyBackup> backup,
       Optional<String> clusterName,
       boolean listAll,
       ListLimit listLimit) {
     RewriteReport report = plan.payload().report();
-    return header(snapshot, takenAt, plan, damage)
-        + effects(plan, backup.isPresent(), listAll, listLimit)
+    return header(snapshot, takenAt, plan, damageTexts)
+        + effectRows(plan, backup.isPresent(), listAll, listLimit)
         + row("Downtime", "Requests fail while the cluster loads the snapshot.")
         + row(
             "Backup",
             backup
-                .map(SafetyBackup::location)
+                .map(SafetyBackup::describeLocation)
                 .map(
                     "The current data will first be backed up to %s, unless you add --no-backup."
                         ::formatted)
                 .orElse("None"))
-        + warnings(snapshot, plan, clusterName)
-        + damage.inPlan()
-        + WarningTexts.report(report, listLimit)
-        + row("Converted", report.converted(), listLimit)
+        + warningRow(snapshot, plan, clusterName)
+        + damageTexts.planRows()
+        + WarningTexts.formatRewriteReport(report, listLimit)
+        + row("Converted", report.conversions(), listLimit)
         + row(
             "Required",
             describeKeysNeeded(plan.comparison()),
@@ -81,27 +81,31 @@ final class RestoreTexts {
   static String recap(SelectedSnapshot snapshot, Optional<Instant> takenAt, RestorePlan plan) {
     String source =
         takenAt
-            .map(time -> "the snapshot of " + Times.withAge(time, Instant.now()))
+            .map(time -> "the snapshot of " + Times.formatWithAge(time, Instant.now()))
             .orElseGet(() -> Printable.escapeLine(snapshot.location()));
 
     List<String> lines = new ArrayList<>();
     lines.add(
         "In short: this replaces all data of %s with %s. Expect downtime."
-            .formatted(plan.target().address(), source));
+            .formatted(plan.target().advertisedAddress(), source));
     plan.impact()
         .consequences()
-        .ifPresent(
-            found -> lines.addAll(new ConsequenceTexts(found, false, ListLimit.NONE).recap()));
-    String lost = lost(plan, LostItems::summary);
-    lines.add(lost.isEmpty() ? "" : "Lost: " + lost);
-    lines.add(SettingsTexts.inPlan(plan));
+        .ifPresent(knownConsequences ->
+            lines.addAll(
+                new ConsequenceTexts(knownConsequences, false, ListLimit.UNLIMITED).recap()));
+    String lossText = describeLosses(plan, LostItems::summary);
+    lines.add(lossText.isEmpty() ? "" : "Lost: " + lossText);
+    lines.add(SettingsTexts.planWarning(plan));
     lines.removeIf(String::isEmpty);
     return String.join("\n", lines);
   }
 
   /** Returns the rows that say which snapshot goes into which cluster. */
   private static String header(
-      SelectedSnapshot snapshot, Optional<Instant> takenAt, RestorePlan plan, DamageTexts damage) {
+      SelectedSnapshot snapshot,
+      Optional<Instant> takenAt,
+      RestorePlan plan,
+      DamageTexts damageTexts) {
     ClusterComparison comparison = plan.comparison();
     TargetCluster target = plan.target();
     return row(
@@ -109,110 +113,116 @@ final class RestoreTexts {
             snapshot.location(),
             "%s, %s, Raft index %d"
                 .formatted(
-                    damage.integritySummary(),
+                    damageTexts.integritySummary(),
                     Amounts.size(snapshot.sizeBytes()),
                     comparison.meta().index()))
-        + row("Taken", takenAt.map(time -> Times.withAge(time, Instant.now())).orElse("unknown"))
+        + row(
+            "Taken",
+            takenAt.map(time -> Times.formatWithAge(time, Instant.now())).orElse("unknown"))
         + row(
             "Cluster",
             "%s, version %s, %s, Raft index %d"
                 .formatted(
-                    target.address(),
-                    target.node().version(),
+                    target.advertisedAddress(),
+                    target.activeNode().version(),
                     Amounts.count(target.addresses().size(), "node"),
-                    target.node().raftAppliedIndex()))
-        + row("Mode", kind(plan))
-        + row("Version", VersionTexts.inPlan(plan))
+                    target.activeNode().raftAppliedIndex()))
+        + row("Mode", describeMode(plan))
+        + row("Version", VersionTexts.planLine(plan))
         + row("Contents", "The cluster currently has " + target.contents().describe());
   }
 
   /** Returns the rows that say what the restore loses, breaks or reopens, and what is unknown. */
-  private static String effects(
+  private static String effectRows(
       RestorePlan plan, boolean hasBackup, boolean listAll, ListLimit listLimit) {
     RestoreImpact impact = plan.impact();
     Optional<ConsequenceTexts> consequences =
-        impact.consequences().map(found -> new ConsequenceTexts(found, listAll, listLimit));
-    return consequences.map(ConsequenceTexts::access).orElse("")
+        impact
+            .consequences()
+            .map(knownConsequences -> new ConsequenceTexts(knownConsequences, listAll, listLimit));
+    return consequences.map(ConsequenceTexts::accessRow).orElse("")
         + row(
             "Lost",
-            lost(plan, LostItems::inPlan),
-            impact.isCompared() ? "" : genericLossWarnings(plan))
+            describeLosses(plan, LostItems::planText),
+            impact.isComparedWithTarget() ? "" : genericLossWarnings(plan))
         + consequences
-            .map(texts -> texts.rows(hasBackup, impact.backupIsNewer(), plan.isRewritten()))
+            .map(texts -> texts.rows(hasBackup, impact.backupHasNewerVersion(), plan.isRewritten()))
             .orElse("")
         + row("Unchecked", tamperingWarning(plan), uncheckedWarning(plan, hasBackup))
-        + row("Login", impact.operatorLogin().map(RestoreTexts::login).orElse(""));
+        + row("Login", impact.operatorLogin().map(RestoreTexts::loginWarning).orElse(""));
   }
 
-  private static String warnings(
+  private static String warningRow(
       SelectedSnapshot snapshot, RestorePlan plan, Optional<String> clusterName) {
     ClusterComparison comparison = plan.comparison();
     return row(
         "Warning",
-        otherCluster(snapshot, comparison, clusterName),
-        CopyOrMove.warning(plan),
+        otherClusterWarning(snapshot, comparison, clusterName),
+        CopyOrMove.undecidedWarning(plan),
         compatibilityWarning(comparison, plan.payload()),
         selfSealedNamespacesWarning(plan),
-        ConfigConflictTexts.inPlan(plan.impact()),
-        SettingsTexts.inPlan(plan),
-        sharedAddress(plan),
+        ConfigConflictTexts.planWarning(plan.impact()),
+        SettingsTexts.planWarning(plan),
+        sharedAddressWarning(plan),
         unavailableNodesWarning(plan),
-        plan.warnings().stream().map(WarningTexts::inPlan).collect(Collectors.joining("\n")));
+        plan.warnings().stream()
+            .map(WarningTexts::riskAndAdvice)
+            .collect(Collectors.joining("\n")));
   }
 
   /** Returns the rows about mounts that fail requests after the restore, or couldn't be checked. */
-  static String mounts(MountCheck check, ListLimit listLimit) {
-    List<String> unavailable = new ArrayList<>();
+  static String mountRows(MountCheck check, ListLimit listLimit) {
+    List<String> lines = new ArrayList<>();
     check
         .errorsByMount()
-        .forEach((path, error) -> unavailable.add(Printable.escapeLine(path + ": " + error)));
-    String mounts = row("Failing", unavailable, listLimit);
-    unavailable.clear();
-    if (check.hasUntainted()) {
-      unavailable.add(
+        .forEach((path, error) -> lines.add(Printable.escapeLine(path + ": " + error)));
+    String failingRow = row("Failing", lines, listLimit);
+    lines.clear();
+    if (check.hasOtherMountError()) {
+      lines.add(
           "Install and register the correct plugin versions for these mounts, then restart"
               + " the active node. See its log for details.");
     }
-    if (check.hasTainted()) {
-      unavailable.add(
+    if (check.hasTaintedMount()) {
+      lines.add(
           "A 'tainted' error means that the mount was being disabled or moved when the snapshot was taken. To recover its data, run 'recover' with an earlier snapshot.");
     }
-    String where =
+    String namespaceSuffix =
         check.uncheckedNamespaces().contains("")
             ? ""
             : " in " + Printable.escapeLine(String.join(", ", check.uncheckedNamespaces()));
-    return mounts
-        + row("", unavailable.toArray(String[]::new))
+    return failingRow
+        + row("", lines.toArray(String[]::new))
         + (check.uncheckedNamespaces().isEmpty()
             ? ""
             : ("The secrets engines and auth methods%s weren't checked, because your token"
                     + " can't list them after the restore. Check that they work.\n")
-                .formatted(where));
+                .formatted(namespaceSuffix));
   }
 
   /** Returns the rows about policies that the server can't parse, or that couldn't be checked. */
-  static String policies(PolicyCheck check, ListLimit listLimit) {
-    List<String> broken = new ArrayList<>();
+  static String policyRows(PolicyCheck check, ListLimit listLimit) {
+    List<String> policyErrors = new ArrayList<>();
     check
         .errorsByPolicy()
-        .forEach((path, error) -> broken.add(Printable.escapeLine(path + ": " + error)));
+        .forEach((path, error) -> policyErrors.add(Printable.escapeLine(path + ": " + error)));
     String advice =
-        broken.isEmpty()
+        policyErrors.isEmpty()
             ? ""
             : "The server can't parse these policies, so it rejects all tokens that have them. Fix the policies and write them again. To read them, run 'vault-snapshot open' with the Vault or OpenBao version that took the snapshot.";
-    return row("Broken", broken, listLimit)
+    return row("Broken", policyErrors, listLimit)
         + row("", advice)
         + (check.isComplete()
             ? ""
             : "Not all policies were checked for syntax errors, because your token can't read them after the restore.\n");
   }
 
-  private static String kind(RestorePlan plan) {
+  private static String describeMode(RestorePlan plan) {
     return switch (plan.sourceState()) {
       case RUNS ->
           "A copy: this cluster gets the snapshot's data, and the source cluster keeps running.";
       case IS_GONE ->
-          switch (plan.comparison().source()) {
+          switch (plan.comparison().sourceRelation()) {
             case TARGET -> "";
             case OTHER_NODES ->
                 "A move: this cluster takes over from the snapshot's nodes, which must already be stopped.";
@@ -223,34 +233,38 @@ final class RestoreTexts {
     };
   }
 
-  private static String lost(RestorePlan plan, Function<LostItems, String> wording) {
+  private static String describeLosses(RestorePlan plan, Function<LostItems, String> wording) {
     ClusterComparison comparison = plan.comparison();
-    String written =
+    String laterWritesText =
         plan.impact()
             .consequences()
-            .flatMap(found ->
-                found.itemChanges().map(items -> new LostItems(items, found.accessChanges())))
+            .flatMap(knownConsequences ->
+                knownConsequences
+                    .itemChanges()
+                    .map(items -> new LostItems(items, knownConsequences.accessChanges())))
             .map(wording)
             .map(String::strip)
             .orElse("Everything that was written since the snapshot.");
-    if (comparison.source() == ClusterComparison.SourceRelation.TARGET) {
-      return written;
+    if (comparison.sourceRelation() == ClusterComparison.SourceRelation.TARGET) {
+      return laterWritesText;
     }
-    String all =
+    String allDataText =
         comparison.target().contents().isEmpty()
             ? "No secrets will be lost, because this cluster is new."
             : "All data in this cluster.";
-    String data =
-        comparison.source() == ClusterComparison.SourceRelation.OTHER_NODES ? written : all;
-    return (data + "\n" + lostLogins(plan)).strip();
+    String lostDataText =
+        comparison.sourceRelation() == ClusterComparison.SourceRelation.OTHER_NODES
+            ? laterWritesText
+            : allDataText;
+    return (lostDataText + "\n" + describeLostLogins(plan)).strip();
   }
 
-  private static String lostLogins(RestorePlan plan) {
+  private static String describeLostLogins(RestorePlan plan) {
     if (plan.sourceState() == SourceClusterState.RUNS) {
       return "Service tokens will stop working here, except this cluster's own root tokens. If this cluster already is a copy of the same source, its batch tokens can stay valid until they expire.";
     }
     if (!plan.isRewritten()
-        && plan.comparison().source() == ClusterComparison.SourceRelation.OTHER_NODES) {
+        && plan.comparison().sourceRelation() == ClusterComparison.SourceRelation.OTHER_NODES) {
       return "This cluster gets the snapshot's tokens, including root tokens, and its autopilot settings.";
     }
     if (!plan.isRewritten()) {
@@ -289,12 +303,12 @@ final class RestoreTexts {
 
   private static String uncheckedWarning(RestorePlan plan, boolean hasBackup) {
     RestoreImpact impact = plan.impact();
-    String reason = impact.whySkipped().map(Printable::escapeLine).orElse("");
-    if (impact.isCompared() || plan.sourceState() == SourceClusterState.RUNS) {
+    String reason = impact.skipReason().map(Printable::escapeLine).orElse("");
+    if (impact.isComparedWithTarget() || plan.sourceState() == SourceClusterState.RUNS) {
       return reason;
     }
     boolean hasCurrentData =
-        plan.comparison().source() != ClusterComparison.SourceRelation.OTHER_CLUSTER;
+        plan.comparison().sourceRelation() != ClusterComparison.SourceRelation.OTHER_CLUSTER;
     return (hasCurrentData
             ? "This plan can't show who regains access. Anyone whose access was revoked, deleted or restricted since the snapshot will get it back.\n"
             : "")
@@ -309,26 +323,26 @@ final class RestoreTexts {
         + reason;
   }
 
-  private static String login(OperatorLogin access) {
-    if (!access.invalidatesToken()) {
+  private static String loginWarning(OperatorLogin operatorLogin) {
+    if (!operatorLogin.invalidatesOperatorToken()) {
       return "";
     }
-    String ends = "Your current token will stop working after the restore.";
-    if (access.logins().isEmpty()) {
-      return ends
+    String tokenWarning = "Your current token will stop working after the restore.";
+    if (operatorLogin.loginMethods().isEmpty()) {
+      return tokenWarning
           + " Make sure that you have credentials that were valid when the snapshot was"
           + " taken.";
     }
-    List<String> logins = access.logins().get();
+    List<String> logins = operatorLogin.loginMethods().get();
     if (logins.isEmpty()) {
-      return ends
+      return tokenWarning
           + " The snapshot brings no auth method and no root token."
-          + (access.keepsRootTokens()
+          + (operatorLogin.keepsRootTokens()
               ? " To log in afterwards, use one of this cluster's root tokens."
               : " You may be locked out: read docs/outage/root-token-lost.md before you continue.");
     }
-    return ends
-        + (access.keepsRootTokens()
+    return tokenWarning
+        + (operatorLogin.keepsRootTokens()
             ? " To log in afterwards, use one of this cluster's root tokens, or one of these"
                 + " from the snapshot: "
             : " To log in afterwards, you need credentials that were valid when the snapshot was taken. The snapshot has: ")
@@ -350,13 +364,15 @@ final class RestoreTexts {
    * Warns that the CLI can't unseal nodes that share an {@code api_addr}, because it can't choose
    * which node gets the keys.
    */
-  private static String sharedAddress(RestorePlan plan) {
-    List<Node> shared = plan.nodes().stream().filter(Node::sharesAddress).toList();
-    if (shared.isEmpty() || !plan.isRewritten() || !plan.target().seal().isShamir()) {
+  private static String sharedAddressWarning(RestorePlan plan) {
+    List<Node> nodesSharingAddress = plan.nodes().stream().filter(Node::sharesAddress).toList();
+    if (nodesSharingAddress.isEmpty() || !plan.isRewritten() || !plan.target().seal().isShamir()) {
       return "";
     }
     return "The CLI can't unseal these nodes, because they share one api_addr. If a node is sealed after the restore, connect to its own API port and unseal it yourself. Nodes: "
-        + shared.stream().map(NextSteps::name).collect(Collectors.joining(", "));
+        + nodesSharingAddress.stream()
+            .map(NextSteps::describeNode)
+            .collect(Collectors.joining(", "));
   }
 
   static String selfSealedNamespacesWarning(RestorePlan plan) {
@@ -369,18 +385,18 @@ final class RestoreTexts {
    * Returns a warning if the snapshot wasn't taken on the target cluster's nodes, because {@code
    * VAULT_ADDR} may be wrong. An empty cluster gets no warning, because it has nothing to lose.
    */
-  private static String otherCluster(
+  private static String otherClusterWarning(
       SelectedSnapshot snapshot, ClusterComparison comparison, Optional<String> clusterName) {
-    if (comparison.hasUnprovenId()) {
+    if (comparison.hasUnprovenClusterId()) {
       return "The snapshot claims this cluster's ID, but has none of this cluster's keys.\n"
-          + MAY_BE_FORGED;
+          + FORGERY_WARNING;
     }
-    if (comparison.source() == ClusterComparison.SourceRelation.TARGET
+    if (comparison.sourceRelation() == ClusterComparison.SourceRelation.TARGET
         || comparison.target().contents().isEmpty()) {
       return "";
     }
     String nodes = String.join(", ", comparison.meta().nodes());
-    if (comparison.source() == ClusterComparison.SourceRelation.OTHER_NODES) {
+    if (comparison.sourceRelation() == ClusterComparison.SourceRelation.OTHER_NODES) {
       return "The snapshot was taken on other nodes: %s.\nThis is normal if you have replaced the nodes since then. If you haven't, check VAULT_ADDR: it points to a different cluster than the one that took the snapshot."
           .formatted(nodes);
     }
@@ -390,7 +406,7 @@ final class RestoreTexts {
     }
     return "The snapshot comes from another cluster: %s.\nCheck VAULT_ADDR%s if you didn't expect this."
         .formatted(
-            origin(snapshot, comparison),
+            describeOrigin(snapshot, comparison),
             clusterName.map(" and CLUSTER_NAME (%s)"::formatted).orElse(""));
   }
 
@@ -406,24 +422,24 @@ final class RestoreTexts {
       // Warn that the source cluster must be stopped. The snapshot records that cluster's active
       // node, so the target's standbys would contact it, be told that they aren't members, and
       // leave the target cluster.
-      return comparison.source() != ClusterComparison.SourceRelation.TARGET
+      return comparison.sourceRelation() != ClusterComparison.SourceRelation.TARGET
               && !comparison.target().isOpenBao()
               && comparison.target().addresses().size() > 1
           ? "Stop the source cluster's nodes before you restore, or use --copy. If those nodes are still running, this cluster's standbys will connect to them and leave this cluster."
           : "";
     }
-    return comparison.target().plugins().isKnown()
+    return comparison.target().plugins().isReadable()
         ? ""
         : "Secrets engines and auth methods only work if this cluster has their plugins. To"
             + " check for missing plugins, your token needs: "
-            + PluginCatalog.POLICY;
+            + PluginCatalog.READ_CATALOG_POLICY;
   }
 
   /**
    * Returns the name of the snapshot's source cluster, or its node addresses if the snapshot has no
    * S3 metadata.
    */
-  static String origin(SelectedSnapshot snapshot, ClusterComparison comparison) {
+  static String describeOrigin(SelectedSnapshot snapshot, ClusterComparison comparison) {
     return snapshot
         .clusterDescription()
         .orElse("nodes " + String.join(", ", comparison.meta().nodes()));
@@ -435,21 +451,22 @@ final class RestoreTexts {
    */
   private static String describeKeysNeeded(ClusterComparison comparison) {
     return comparison.hasNewClusterOption() && comparison.snapshotOrigin().seal().isShamir()
-        ? ("The unseal keys that were valid when the snapshot was taken. " + newSeal(comparison))
+        ? ("The unseal keys that were valid when the snapshot was taken. "
+                + sealChangeAdvice(comparison))
             .strip()
-        : newSeal(comparison);
+        : sealChangeAdvice(comparison);
   }
 
   /**
    * Repeats those of the plan's warnings that still apply after the restore. They appear in the
    * result too, because nobody reviews the plan in a scripted run.
    */
-  static String reminders(RestorePlan plan) {
+  static String lastingWarningsRow(RestorePlan plan) {
     return row(
         "Warning",
         plan.warnings().stream()
             .filter(TargetWarning::outlastsRestore)
-            .map(WarningTexts::risk)
+            .map(WarningTexts::describeRisk)
             .toArray(String[]::new));
   }
 
@@ -457,43 +474,43 @@ final class RestoreTexts {
    * Returns instructions for changing the nodes' seal configuration, or an empty string if the
    * restore needs no such change.
    */
-  static String newSeal(ClusterComparison comparison) {
-    Seal current = comparison.target().seal();
-    Seal seal = comparison.snapshotOrigin().seal();
+  static String sealChangeAdvice(ClusterComparison comparison) {
+    Seal currentSeal = comparison.target().seal();
+    Seal snapshotSeal = comparison.snapshotOrigin().seal();
     if (comparison.needsRewriting() || !comparison.changesSealKey()) {
       return "";
     }
-    if (!seal.isFound()) {
+    if (!snapshotSeal.isFound()) {
       return "The snapshot's seal type couldn't be determined. Configure each node with the"
           + " source cluster's seal, and unseal it the same way.";
     }
-    if (seal.isShamir()) {
+    if (snapshotSeal.isShamir()) {
       return "Remove the '%s' seal stanza from each node's configuration, because the snapshot uses Shamir unseal keys."
-          .formatted(current.type());
+          .formatted(currentSeal.type());
     }
-    return current.type().equals(seal.type())
+    return currentSeal.type().equals(snapshotSeal.type())
         ? ("Make sure that the snapshot's seal key %s still exists and that each node has permission to use"
                 + " it.")
-            .formatted(seal.keyName())
+            .formatted(snapshotSeal.describeKey())
         : "Configure each node with the '%s' seal and the key %s, because only that key can unseal the restored data."
-            .formatted(seal.type(), seal.keyName());
+            .formatted(snapshotSeal.type(), snapshotSeal.describeKey());
   }
 
   /**
    * Returns the message that explains why the snapshot must be re-encrypted, and why that requires
    * unseal keys.
    */
-  static String whyRewritten(ClusterComparison comparison, boolean copy) {
-    String why =
-        switch (comparison.source()) {
+  static String whyRewritten(ClusterComparison comparison, boolean isTestCopy) {
+    String reason =
+        switch (comparison.sourceRelation()) {
           case OTHER_CLUSTER -> "The snapshot comes from another cluster.";
           case OTHER_NODES -> "The snapshot was taken on other nodes.";
           case TARGET ->
-              copy
+              isTestCopy
                   ? "Preparing to restore as a copy."
                   : "The snapshot's encryption keys or format may differ from the cluster's, for example after a rekey, a seal change or an earlier restore.";
         };
-    return why
+    return reason
         + " The CLI will re-encrypt the data, so that this cluster keeps its current seal and any root tokens. It needs the unseal keys (or auto-unseal access) for both the snapshot and this cluster.";
   }
 }

@@ -24,42 +24,42 @@ record RevocationTexts(TargetCluster target, CommandRenderer commands) {
    *
    * @param changes empty if the snapshot wasn't compared with the cluster's previous data
    */
-  List<String> revokeRevivedTokens(Optional<LeaseChanges> changes, ListLimit listLimit) {
+  List<String> revivedTokenSteps(Optional<LeaseChanges> changes, ListLimit listLimit) {
     return changes
-        .map(known ->
+        .map(leaseChanges ->
             List.of(
-                revivedRootTokens(known.revivedRootTokens()),
-                revivedTokens(known.revived(), listLimit)))
+                revivedRootTokensStep(leaseChanges.revivedRootTokens()),
+                revivedLeasedTokensStep(leaseChanges.revivedTokens(), listLimit)))
         .orElse(
             List.of(
                 "Revoke any tokens and secret IDs that you revoked after the snapshot was taken, because they are valid again."));
   }
 
-  private String revivedRootTokens(List<RootTokens.Token> tokens) {
+  private String revivedRootTokensStep(List<RootTokens.Token> tokens) {
     return tokens.isEmpty()
         ? ""
         : "These revoked root tokens are valid again. Once you have another way to log in, revoke them. This also revokes their child tokens."
             + tokens.stream()
-                .map(token -> revokeRootToken(token, ""))
+                .map(token -> revokeRootTokenLines(token, ""))
                 .collect(Collectors.joining());
   }
 
-  private String revivedTokens(List<Lease> tokens, ListLimit listLimit) {
+  private String revivedLeasedTokensStep(List<Lease> tokens, ListLimit listLimit) {
     if (tokens.isEmpty()) {
       return "";
     }
     if (listLimit.showsAll() || tokens.size() <= MAX_COMMANDS) {
       return "These tokens were revoked, used up or lost in an earlier restore, and are valid again. Revoke those that must stay invalid, along with their child tokens and leases:"
-          + tokens.stream().map(this::revokeLease).collect(Collectors.joining());
+          + tokens.stream().map(this::revokeLeaseCommand).collect(Collectors.joining());
     }
     return "%d revoked or used-up tokens are valid again. If you saved their lease IDs with --list-all, run '%s lease revoke -sync ID' for each. Otherwise, 'lease revoke -sync -prefix PATH' revokes all tokens from a login path, including those in use. The paths are: %s"
         .formatted(
             tokens.size(),
             target.cliProgram(),
-            SafeText.words(tokens.stream().map(Lease::path).distinct().sorted().toList()));
+            SafeText.quoteAndJoin(tokens.stream().map(Lease::path).distinct().sorted().toList()));
   }
 
-  private String revokeLease(Lease lease) {
+  private String revokeLeaseCommand(Lease lease) {
     List<String> words = new ArrayList<>(List.of("lease", "revoke", "-sync"));
     if (!lease.namespace().isEmpty()) {
       words.add("-namespace=" + lease.namespace());
@@ -73,10 +73,10 @@ record RevocationTexts(TargetCluster target, CommandRenderer commands) {
    * previous data. They aren't revoked automatically, because only the user knows whether such a
    * token belongs to this cluster or came from an earlier restore of another cluster's snapshot.
    */
-  String revokeKeptRootTokens(OperatorLogin access) {
-    List<RootTokens.Token> tokens = access.keptRootTokens();
+  String keptRootTokensStep(OperatorLogin operatorLogin) {
+    List<RootTokens.Token> tokens = operatorLogin.carriedOverRootTokens();
     boolean isOnlyInitialToken =
-        target.contents().isEmpty() && tokens.stream().allMatch(access::isOperatorToken);
+        target.contents().isEmpty() && tokens.stream().allMatch(operatorLogin::isOperatorToken);
     if (tokens.isEmpty() || isOnlyInitialToken) {
       return "";
     }
@@ -85,15 +85,15 @@ record RevocationTexts(TargetCluster target, CommandRenderer commands) {
     return "These root tokens aren't in the snapshot, but were carried over and can read the restored data. After an attack, revoke all but your own. If you restored another cluster's snapshot here earlier, some belong to that cluster. Identify those by their creation times, and revoke them. This also revokes their child tokens."
         + tokens.stream()
             .map(token ->
-                revokeRootToken(
+                revokeRootTokenLines(
                     token,
-                    access.isOperatorToken(token)
+                    operatorLogin.isOperatorToken(token)
                         ? " (your current token: keep it unless you have another way to log in)"
                         : ""))
             .collect(Collectors.joining());
   }
 
-  private String revokeRootToken(RootTokens.Token token, String remark) {
+  private String revokeRootTokenLines(RootTokens.Token token, String remark) {
     return "\n  Created %s%s:\n    %s"
         .formatted(
             token.createdAt(),

@@ -12,24 +12,24 @@ final class SettingsTexts {
   private SettingsTexts() {}
 
   /** Returns the plan's warning. After the restore, a scheduled backup may start at any moment. */
-  static String inPlan(RestorePlan plan) {
-    return plan.impact().settings().revertsRotation()
+  static String planWarning(RestorePlan plan) {
+    return plan.impact().settingsImpact().revertsKeyRotation()
         ? "This restore reverts a key rotation. If the retired key was exposed, a backup taken after the restore can reveal your current keys, so suspend scheduled backups first: docs/outage/replace-keys.md#suspend-backups"
         : "";
   }
 
   static List<String> steps(RestorePlan plan, CommandRenderer commands) {
-    SettingsImpact settings = plan.impact().settings();
+    SettingsImpact settings = plan.impact().settingsImpact();
     String program = plan.target().cliProgram();
     List<String> steps = new ArrayList<>();
-    if (settings.revertsRotation()) {
+    if (settings.revertsKeyRotation()) {
       steps.add(
           "The restore reverted a key rotation, so new writes use a retired encryption key. If that key was exposed, follow docs/outage/replace-keys.md before the next backup and before any repair. Until then, add --no-backup to any 'restore', including a rollback. If the key wasn't exposed, rotate it again:"
               + commands.vaultCliLine(program, List.of("operator", "rotate")));
     }
-    if (!settings.autopilot().isEmpty()) {
-      List<String> words = new ArrayList<>(List.of("write", "sys/" + Autopilot.NAME));
-      settings.autopilot().forEach((name, value) -> words.add(name + "=" + value));
+    if (!settings.lostAutopilotSettings().isEmpty()) {
+      List<String> words = new ArrayList<>(List.of("write", "sys/" + Autopilot.API_PATH));
+      settings.lostAutopilotSettings().forEach((name, value) -> words.add(name + "=" + value));
       steps.add(
           "This cluster kept its own autopilot settings. After all nodes have joined, apply the snapshot's:"
               + commands.vaultCliLine(program, words));

@@ -16,28 +16,28 @@ final class VersionTexts {
    * Returns the plan's line for a cluster that was upgraded after the snapshot, or else an empty
    * string. The server upgrades the restored data again.
    */
-  static String inPlan(RestorePlan plan) {
-    ServerVersion snapshot = plan.payload().incomingSnapshot().version();
+  static String planLine(RestorePlan plan) {
+    ServerVersion snapshotVersion = plan.payload().incomingSnapshot().version();
     // An upgrade often replaces all nodes, so the cluster's own snapshot can list other ones.
     boolean isInPlace =
-        plan.comparison().source() != ClusterComparison.SourceRelation.OTHER_CLUSTER
+        plan.comparison().sourceRelation() != ClusterComparison.SourceRelation.OTHER_CLUSTER
             && plan.sourceState() != SourceClusterState.RUNS;
-    if (!isInPlace || !snapshot.isOlderThan(plan.target().version())) {
+    if (!isInPlace || !snapshotVersion.isOlderThan(plan.target().version())) {
       return "";
     }
     return Printable.escapeLine(
         "This doesn't roll back the upgrade from %s: see docs/outage/upgrade-failed.md"
-            .formatted(snapshot));
+            .formatted(snapshotVersion));
   }
 
   /** Returns the remedy for an older server that can't start with the restored data. */
-  static Optional<String> ifNoNodeIsActive(RestorePlan plan) {
+  static Optional<String> noActiveNodeAdvice(RestorePlan plan) {
     for (TargetWarning warning : plan.warnings()) {
-      if (warning instanceof TargetWarning.NewerSnapshot newer) {
+      if (warning instanceof TargetWarning.NewerSnapshot versionWarning) {
         return Optional.of(
             Printable.escapeLine(
                 "If no node becomes active, install %s on every node, because %s may be unable to use the snapshot's newer data. Then restart and unseal the nodes."
-                    .formatted(newer.snapshot(), newer.server())));
+                    .formatted(versionWarning.snapshotVersion(), versionWarning.serverVersion())));
       }
     }
     return Optional.empty();

@@ -30,17 +30,17 @@ import vaultsnapshot.recovery.merge.UndoSelection;
  */
 public final class EarlierRuns {
   private static final int MAX_SHOWN = 3;
-  private static final int MAX_BYTES = 1 << 20;
+  private static final int MAX_FILE_BYTES = 1 << 20;
 
   /** A snapshot's time is rounded to seconds. */
-  private static final Duration ROUNDING = Duration.ofMillis(500);
+  private static final Duration ROUNDING_TOLERANCE = Duration.ofMillis(500);
 
   /**
    * Matches only a whole command: without its {@code --paths}, it would revert others' work too.
    */
-  private static final Pattern COMMAND =
+  private static final Pattern REVERT_COMMAND_PATTERN =
       Pattern.compile(
-          "(?m)^" + RevertInstructions.TO_REVERT + "(.*:)\\h*\\R\\h+(.* --paths \\S.*)\\R");
+          "(?m)^" + RevertInstructions.UNDO_INTRODUCTION + "(.*:)\\h*\\R\\h+(.* --paths \\S.*)\\R");
 
   private EarlierRuns() {}
 
@@ -57,7 +57,11 @@ public final class EarlierRuns {
       UndoSelection selection) {}
 
   private record Run(
-      RunDirectory directory, String clusterId, Instant started, String reminder, String command) {}
+      RunDirectory directory,
+      String clusterId,
+      Instant startedAt,
+      String reminder,
+      String commandText) {}
 
   /** Returns a paragraph for each of the latest runs on this cluster between two snapshots. */
   public static List<String> remindersBetween(CommandContext context, Period period) {
@@ -72,68 +76,69 @@ public final class EarlierRuns {
   private static List<String> remindersBetween(
       CommandContext context, Period period, boolean withCommands) {
     return StateDirectory.candidates(context).stream()
-        .flatMap(parent -> remindersBetween(parent, period, withCommands).stream())
+        .flatMap(stateDirectory -> remindersBetween(stateDirectory, period, withCommands).stream())
         .toList();
   }
 
-  static List<String> remindersBetween(Path parent, Period period, boolean withCommands) {
-    List<String> all =
-        Stream.ofNullable(parent.toFile().listFiles())
+  static List<String> remindersBetween(Path stateDirectory, Period period, boolean withCommands) {
+    List<String> reminders =
+        Stream.ofNullable(stateDirectory.toFile().listFiles())
             .flatMap(Stream::of)
             .flatMap(directory -> read(new RunDirectory(directory.toPath())).stream())
             .filter(run -> run.clusterId().equals(period.clusterId()))
             .filter(run -> period.fromFile().filter(file -> isBackupOf(run, file)).isEmpty())
             .filter(run ->
-                run.started().isAfter(period.from().minus(ROUNDING))
-                    && run.started().isBefore(period.to().plus(ROUNDING)))
+                run.startedAt().isAfter(period.from().minus(ROUNDING_TOLERANCE))
+                    && run.startedAt().isBefore(period.to().plus(ROUNDING_TOLERANCE)))
             .filter(run -> PlannedPaths.mayOverlap(run.directory(), period.selection()))
-            .sorted(Comparator.comparing(Run::started).reversed())
-            .map(run -> run.reminder() + (withCommands ? run.command() : ""))
+            .sorted(Comparator.comparing(Run::startedAt).reversed())
+            .map(run -> run.reminder() + (withCommands ? run.commandText() : ""))
             .toList();
-    return all.size() <= MAX_SHOWN
-        ? all
+    return reminders.size() <= MAX_SHOWN
+        ? reminders
         : Stream.concat(
-                all.stream().limit(MAX_SHOWN),
+                reminders.stream().limit(MAX_SHOWN),
                 Stream.of(
                     "%s has %s from this period."
                         .formatted(
-                            Printable.shellWord(parent.toString()),
-                            Amounts.count(all.size() - MAX_SHOWN, "earlier run"))))
+                            Printable.shellWord(stateDirectory.toString()),
+                            Amounts.count(reminders.size() - MAX_SHOWN, "earlier run"))))
             .toList();
   }
 
   /** A revert suggests commands that start from its backup, so a reminder would be circular. */
   private static boolean isBackupOf(Run run, Path snapshot) {
     return Stream.of(snapshot, snapshot.toAbsolutePath().normalize())
-        .anyMatch(path -> run.command().contains(" undo " + SafeText.word(path.toString()) + " "));
+        .anyMatch(
+            path -> run.commandText().contains(" undo " + SafeText.quote(path.toString()) + " "));
   }
 
   private static Optional<Run> read(RunDirectory directory) {
-    Path file = directory.instructions();
+    Path file = directory.instructionsFile();
     if (!Files.isRegularFile(file)) {
       return Optional.empty();
     }
     try (InputStream in = Files.newInputStream(file)) {
-      String text = TextDecoder.decode(in.readNBytes(MAX_BYTES));
-      Instant started = Instant.parse(valueOf(RevertInstructions.STARTED, text).orElse(""));
-      Matcher command = COMMAND.matcher(text);
+      String text = TextDecoder.decode(in.readNBytes(MAX_FILE_BYTES));
+      Instant startedAt = Instant.parse(valueOf(RevertInstructions.STARTED_LABEL, text).orElse(""));
+      Matcher commandMatcher = REVERT_COMMAND_PATTERN.matcher(text);
       String reminder =
           "If your run at %s%s was the mistake, follow %s instead."
               .formatted(
-                  started.truncatedTo(ChronoUnit.SECONDS),
-                  valueOf(RevertInstructions.PATHS, text)
+                  startedAt.truncatedTo(ChronoUnit.SECONDS),
+                  valueOf(RevertInstructions.PATHS_LABEL, text)
                       .map(paths -> " for " + Printable.escapeLine(paths))
                       .orElse(""),
                   Printable.shellWord(file.toString()));
-      String quoted =
-          command.find()
+      String commandText =
+          commandMatcher.find()
               ? " To revert that run%s\n  %s"
                   .formatted(
-                      Printable.escapeLine(command.group(1)),
-                      Printable.escapeLine(command.group(2).strip()))
+                      Printable.escapeLine(commandMatcher.group(1)),
+                      Printable.escapeLine(commandMatcher.group(2).strip()))
               : "";
-      return valueOf(RevertInstructions.CLUSTER, text)
-          .map(id -> new Run(directory, id, started, reminder, quoted));
+      return valueOf(RevertInstructions.CLUSTER_ID_LABEL, text)
+          .map(id -> new Run(directory, id, startedAt, reminder, commandText));
     } catch (IOException | DateTimeException unreadable) {
       // A reminder must not stop the undo.
       return Optional.empty();

@@ -17,9 +17,9 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * for {@code --paths}. Both of those omit the namespace.
  */
 final class PlannedPaths {
-  private static final String FIELD = "paths";
+  private static final String PATHS_FIELD = "paths";
 
-  private static final Pattern TUNING = Pattern.compile("sys/(?:mounts/)?(.+/)tune$");
+  private static final Pattern TUNE_PATH_PATTERN = Pattern.compile("sys/(?:mounts/)?(.+/)tune$");
 
   private PlannedPaths() {}
 
@@ -32,7 +32,7 @@ final class PlannedPaths {
             .distinct()
             .toList();
     try {
-      directory.write(directory.plannedPaths(), Json.of(FIELD, paths).toString());
+      directory.write(directory.plannedPathsFile(), Json.of(PATHS_FIELD, paths).toString());
     } catch (IOException unwritable) {
       // Without the file, the run concerns every undo.
     }
@@ -45,12 +45,12 @@ final class PlannedPaths {
   }
 
   private static List<FullPath> read(RunDirectory directory) {
-    if (!Files.isRegularFile(directory.plannedPaths())) {
+    if (!Files.isRegularFile(directory.plannedPathsFile())) {
       return List.of();
     }
     try {
-      return Json.parseObject(Files.readString(directory.plannedPaths())).stream()
-          .flatMap(json -> Json.texts(json, FIELD).stream())
+      return Json.parseObject(Files.readString(directory.plannedPathsFile())).stream()
+          .flatMap(json -> Json.texts(json, PATHS_FIELD).stream())
           .map(FullPath::new)
           .toList();
     } catch (IOException unreadable) {
@@ -60,7 +60,7 @@ final class PlannedPaths {
 
   private static boolean selects(UndoSelection selection, FullPath path) {
     // A mount's path also selects its tuning.
-    FullPath tunedMount = new FullPath(TUNING.matcher(path.text()).replaceFirst("$1"));
+    FullPath tunedMount = new FullPath(TUNE_PATH_PATTERN.matcher(path.text()).replaceFirst("$1"));
     ItemRef item = new ItemRef(path.text(), path, List.of(tunedMount));
     return selection.wantsPartOf(path)
         || path.selfAndParents().stream()

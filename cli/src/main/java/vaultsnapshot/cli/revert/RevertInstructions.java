@@ -13,21 +13,21 @@ import vaultsnapshot.core.errors.InputProblems;
  * @param secretsWithoutCommand the overwritten KV secrets for which no step has a command, with
  *     their former versions
  * @param accessWithoutCommand the created access for which no step has a command
- * @param created the other created items and mounts, which no step deletes
+ * @param createdPaths the other created items and mounts, which no step deletes
  */
 record RevertInstructions(
     List<RevertStep> steps,
     List<String> secretsWithoutCommand,
     List<Access> accessWithoutCommand,
-    List<String> created) {
-  static final String CLUSTER = "Cluster ID: ";
-  static final String STARTED = "Started: ";
-  static final String PATHS = "Planned paths: ";
+    List<String> createdPaths) {
+  static final String CLUSTER_ID_LABEL = "Cluster ID: ";
+  static final String STARTED_LABEL = "Started: ";
+  static final String PATHS_LABEL = "Planned paths: ";
 
   /** Begins the introduction of the {@code undo} command. */
-  static final String TO_REVERT = "To revert this run";
+  static final String UNDO_INTRODUCTION = "To revert this run";
 
-  private static final int MAX_SHOWN = 3;
+  private static final int MAX_COMMANDS_SHOWN = 3;
 
   record Access(String path, boolean mayDeny) {}
 
@@ -42,7 +42,8 @@ record RevertInstructions(
   /** Returns the paragraphs to print. Commands are omitted only if the file has them. */
   List<String> forTerminal(boolean isSaved) {
     return paragraphs(
-        isSaved ? MAX_SHOWN : Integer.MAX_VALUE, paths -> InputProblems.joinFirstTen(paths, ", "));
+        isSaved ? MAX_COMMANDS_SHOWN : Integer.MAX_VALUE,
+        paths -> InputProblems.joinFirstTen(paths, ", "));
   }
 
   List<String> forFile() {
@@ -52,40 +53,40 @@ record RevertInstructions(
         .toList();
   }
 
-  private List<String> paragraphs(int maxCommands, Function<List<String>, String> list) {
+  private List<String> paragraphs(int maxCommands, Function<List<String>, String> joinPaths) {
     List<String> paragraphs = new ArrayList<>();
     for (RevertStep step : steps) {
-      int omitted = step.commands().size() - maxCommands;
+      int omittedCount = step.commands().size() - maxCommands;
       paragraphs.add(
           step.introduction()
               + step.commands().stream().limit(maxCommands).collect(Collectors.joining())
-              + (omitted > 0
-                  ? "\n%s has %d more.".formatted(RunDirectory.INSTRUCTIONS, omitted)
+              + (omittedCount > 0
+                  ? "\n%s has %d more.".formatted(RunDirectory.INSTRUCTIONS_FILE_NAME, omittedCount)
                   : ""));
     }
     if (!secretsWithoutCommand.isEmpty()) {
       paragraphs.add(
           "These secrets have no rollback command. If this run changed them by mistake, write their former versions back by hand: "
-              + list.apply(secretsWithoutCommand));
+              + joinPaths.apply(secretsWithoutCommand));
     }
     // Without other instructions, nothing suggests that the run can be reverted.
-    if (!created.isEmpty() && isWorthSaving()) {
+    if (!createdPaths.isEmpty() && isWorthSaving()) {
       paragraphs.add(
           "What this run created or undeleted stays after a revert. If the run was a mistake, review these paths: "
-              + list.apply(created));
+              + joinPaths.apply(createdPaths));
     }
     if (!accessWithoutCommand.isEmpty()) {
-      List<String> granting = accessPaths(/* mayDeny= */ false);
-      List<String> denying = accessPaths(/* mayDeny= */ true);
+      List<String> grantingPaths = accessPaths(/* mayDeny= */ false);
+      List<String> denyingPaths = accessPaths(/* mayDeny= */ true);
       paragraphs.add(
           "If this run was a mistake, review the access that it created"
-              + (granting.isEmpty() ? "" : ": " + list.apply(granting))
-              + (denying.isEmpty()
+              + (grantingPaths.isEmpty() ? "" : ": " + joinPaths.apply(grantingPaths))
+              + (denyingPaths.isEmpty()
                   ? ""
-                  : (granting.isEmpty()
+                  : (grantingPaths.isEmpty()
                           ? ". Deleting it can lift a denial: "
                           : ". Also review these, but deleting them can lift a denial: ")
-                      + list.apply(denying)));
+                      + joinPaths.apply(denyingPaths)));
     }
     return paragraphs;
   }

@@ -38,7 +38,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * instead.
  */
 public final class RevertRecorder {
-  private static final String SAVED_BEFORE_WRITES =
+  private static final String SAVED_BEFORE_WRITES_CAVEAT =
       "This was saved before the first write. The run may have applied only part of its plan.";
 
   private final CommandContext context;
@@ -53,7 +53,7 @@ public final class RevertRecorder {
    */
   private final boolean mayWriteFiles;
 
-  private final Instant started;
+  private final Instant startedAt;
   private Backup firstBackup = new Backup.None();
 
   /** Whether the user was told before the writes where revert.txt is. */
@@ -69,40 +69,43 @@ public final class RevertRecorder {
     /**
      * A pause has taken its own backup, as it does even with {@code --no-backup}.
      *
-     * @param howToRestore the advice to restore that backup as a last resort
+     * @param restoreAdvice the advice to restore that backup as a last resort
      */
-    record OfPause(Path snapshot, String howToRestore) implements Backup {}
+    record OfPause(Path snapshot, String restoreAdvice) implements Backup {}
   }
 
   /**
    * What became of a run's writes.
    *
-   * @param sent the paths that may have been written
-   * @param confirmed those of them that were read back
+   * @param sentPaths the paths that may have been written
+   * @param confirmedPaths those of them that were read back
    * @param hasSentAny whether any request left, even one that Vault refused
    * @param completedNormally false if an error or Ctrl-C stopped the run
    */
   record Writes(
-      Set<FullPath> sent, Set<FullPath> confirmed, boolean hasSentAny, boolean completedNormally) {
+      Set<FullPath> sentPaths,
+      Set<FullPath> confirmedPaths,
+      boolean hasSentAny,
+      boolean completedNormally) {
     static Writes of(PlanRunner runner, boolean completedNormally) {
-      Set<FullPath> sent = runner.possiblyWritten();
-      Set<FullPath> confirmed = new HashSet<>(runner.result().written());
-      confirmed.retainAll(sent);
-      return new Writes(sent, confirmed, runner.hasSentWrites(), completedNormally);
+      Set<FullPath> sentPaths = runner.possiblyWrittenPaths();
+      Set<FullPath> confirmedPaths = new HashSet<>(runner.result().writtenPaths());
+      confirmedPaths.retainAll(sentPaths);
+      return new Writes(sentPaths, confirmedPaths, runner.hasSentWrites(), completedNormally);
     }
   }
 
   /**
    * Prepares the backup for an approved plan.
    *
-   * @param source the mounts of the snapshot that the plan recovers from, if it was decrypted
+   * @param sourceMounts the mounts of the snapshot that the plan recovers from, if it was decrypted
    * @param mayWriteFiles false with {@code --no-backup}
    */
   public RevertRecorder(
       CommandContext context,
       ClusterConnection cluster,
       PlanReport report,
-      Optional<SnapshotMounts> source,
+      Optional<SnapshotMounts> sourceMounts,
       RunRecord runRecord,
       boolean mayWriteFiles) {
     this(
@@ -111,7 +114,7 @@ public final class RevertRecorder {
             context,
             (file, activity) -> LiveSnapshots.download(context, cluster.logIn(), file, activity)),
         report,
-        source,
+        sourceMounts,
         runRecord,
         mayWriteFiles);
   }
@@ -120,27 +123,27 @@ public final class RevertRecorder {
       CommandContext context,
       RunFiles files,
       PlanReport report,
-      Optional<SnapshotMounts> source,
+      Optional<SnapshotMounts> sourceMounts,
       RunRecord runRecord,
       boolean mayWriteFiles) {
     this.context = context;
     this.files = files;
     this.report = report;
     this.selection = new RevertSelection(context.namespace(), report.plan().changes());
-    this.manualRevert = new ManualRevert(report, source);
+    this.manualRevert = new ManualRevert(report, sourceMounts);
     this.runRecord = runRecord;
     this.mayWriteFiles = mayWriteFiles;
-    this.started = context.clock().instant().truncatedTo(ChronoUnit.MILLIS);
+    this.startedAt = context.clock().instant().truncatedTo(ChronoUnit.MILLIS);
   }
 
   /** Returns the snapshot from which {@code undo} can revert the run. */
   private Optional<Path> snapshotBeforeRun() {
     return switch (firstBackup) {
       case Backup.None _ -> Optional.empty();
-      case Backup.Taken taken -> Optional.of(taken.snapshot());
+      case Backup.Taken takenBackup -> Optional.of(takenBackup.snapshot());
       // With --no-backup, the pause's backup is only a last resort, and no undo is offered.
-      case Backup.OfPause ofPause ->
-          report.takesBackup() ? Optional.of(ofPause.snapshot()) : Optional.empty();
+      case Backup.OfPause pauseBackup ->
+          report.takesBackup() ? Optional.of(pauseBackup.snapshot()) : Optional.empty();
     };
   }
 
@@ -171,23 +174,23 @@ public final class RevertRecorder {
 
   private boolean confirmsWithoutBackup() throws IOException, InterruptedException {
     String address = Printable.escapeLine(report.cluster().address());
-    return context.confirms("The plan changes %s. Apply without a backup?".formatted(address));
+    return context.askYesOrNo("The plan changes %s. Apply without a backup?".formatted(address));
   }
 
   /**
    * Makes a pause's backup the first snapshot. Returns whether the instructions were saved.
    *
-   * @param howToRestore the advice to restore that backup as a last resort
+   * @param restoreAdvice the advice to restore that backup as a last resort
    */
-  public boolean beginPause(Path backup, String howToRestore) {
-    firstBackup = new Backup.OfPause(backup, howToRestore);
+  public boolean beginPause(Path backup, String restoreAdvice) {
+    firstBackup = new Backup.OfPause(backup, restoreAdvice);
     return saveBeforeWrites();
   }
 
   /** Returns false, after a warning, if the backup failed. */
   private boolean takeFirstSnapshot() throws IOException, InterruptedException {
     try {
-      firstBackup = new Backup.Taken(files.takeBefore());
+      firstBackup = new Backup.Taken(files.takeSnapshotBeforeRun());
       return true;
     } catch (IOException failure) {
       if (Thread.currentThread().isInterrupted()) {
@@ -205,11 +208,11 @@ public final class RevertRecorder {
   private boolean saveBeforeWrites() {
     try {
       boolean canUndo = snapshotBeforeRun().isPresent();
-      Optional<RevertStep> undo =
+      Optional<RevertStep> undoStep =
           canUndo ? Optional.of(undoStep(selection, Optional.empty())) : Optional.empty();
-      RevertInstructions planned = manualRevert.instructionsForPlan(undo);
+      RevertInstructions instructions = manualRevert.instructionsForPlan(undoStep);
       // The commands that delete new users and roles are only added after the writes.
-      boolean needsFile = planned.isWorthSaving() || manualRevert.createsUsersOrRoles();
+      boolean needsFile = instructions.isWorthSaving() || manualRevert.createsUsersOrRoles();
       if (!needsFile) {
         return false;
       }
@@ -217,9 +220,9 @@ public final class RevertRecorder {
       if (canUndo) {
         savePaths(selection);
       }
-      boolean isSaved = save(planned, List.of(SAVED_BEFORE_WRITES));
+      boolean isSaved = save(instructions, List.of(SAVED_BEFORE_WRITES_CAVEAT));
       // A script gets the instructions themselves at the end, and a person only this pointer.
-      if (isSaved && !context.outputMode().prints(TextKind.WAY_BACK)) {
+      if (isSaved && !context.outputMode().printsOnScreen(TextKind.WAY_BACK)) {
         pointToFile();
       }
       return isSaved;
@@ -229,9 +232,9 @@ public final class RevertRecorder {
   }
 
   private void pointToFile() throws IOException {
-    String orDelete = snapshotBeforeRun().isPresent() ? " or delete its backup" : "";
-    String file = context.shortPath(files.directory().instructions());
-    context.print("To revert this run%s, see %s".formatted(orDelete, file));
+    String deletionClause = snapshotBeforeRun().isPresent() ? " or delete its backup" : "";
+    String file = context.shortPath(files.getOrCreateDirectory().instructionsFile());
+    context.print("To revert this run%s, see %s".formatted(deletionClause, file));
     hasPointedToFile = true;
   }
 
@@ -250,16 +253,17 @@ public final class RevertRecorder {
 
   /** Replaces the instructions for the whole plan with those for what was really sent. */
   void end(Writes writes) {
-    Optional<RevertStep> undo =
-        finishBackup(selection.limitedTo(writes.sent()), writes.completedNormally());
+    Optional<RevertStep> undoStep =
+        finishBackup(selection.limitedTo(writes.sentPaths()), writes.completedNormally());
     RevertInstructions instructions =
-        manualRevert.instructionsForSentWrites(writes.sent(), writes.confirmed(), undo);
+        manualRevert.instructionsForSentWrites(
+            writes.sentPaths(), writes.confirmedPaths(), undoStep);
     if (instructions.isWorthSaving()) {
       endWithCommands(instructions, writes);
     } else {
       endWithoutCommands(instructions, writes);
     }
-    files.failure().ifPresent(runRecord::recordBackupFailure);
+    files.failureMessage().ifPresent(runRecord::recordBackupFailure);
   }
 
   private void endWithCommands(RevertInstructions instructions, Writes writes) {
@@ -267,10 +271,12 @@ public final class RevertRecorder {
 
     // If all went well, a person who knows the file doesn't need its text on the screen too. A
     // CONSEQUENCE is always printed, and a WAY_BACK only for scripts.
-    boolean wentWell = isSaved && writes.completedNormally() && files.failure().isEmpty();
+    boolean wentWell = isSaved && writes.completedNormally() && files.failureMessage().isEmpty();
     TextKind kind = wentWell && hasPointedToFile ? TextKind.WAY_BACK : TextKind.CONSEQUENCE;
     instructions.forTerminal(isSaved).forEach(paragraph -> context.print(kind, paragraph));
-    files.existing().ifPresent(directory -> context.print(kind, howToDelete(directory, isSaved)));
+    files
+        .existingDirectory()
+        .ifPresent(directory -> context.print(kind, deletionAdvice(directory, isSaved)));
   }
 
   /** Prints any remarks, and deletes the files that nothing refers to any more. */
@@ -280,45 +286,48 @@ public final class RevertRecorder {
     }
 
     // After a failure, keep everything: its warning may have told the user to use the snapshot.
-    if (files.failure().isEmpty()) {
+    if (files.failureMessage().isEmpty()) {
       // A write that Vault refused in part may still need the snapshot.
       files.discard(/* keepsSnapshot= */ writes.hasSentAny());
       if (hasPointedToFile) {
         context.print("No command is left in revert.txt, so the CLI removed that file.");
       }
     }
-    Optional<RunDirectory> kept = files.existing();
-    if (kept.isPresent()) {
-      context.print(TextKind.CONSEQUENCE, howToDelete(kept.get(), /* hasInstructions= */ false));
+    Optional<RunDirectory> keptDirectory = files.existingDirectory();
+    if (keptDirectory.isPresent()) {
+      context.print(
+          TextKind.CONSEQUENCE, deletionAdvice(keptDirectory.get(), /* hasInstructions= */ false));
     }
   }
 
-  private static String howToDelete(RunDirectory directory, boolean hasInstructions) {
+  private static String deletionAdvice(RunDirectory directory, boolean hasInstructions) {
     String size = Amounts.size(directory.sizeBytes());
     return hasInstructions
         ? "This is saved in %s. Delete that directory (%s) once you are sure that this run was right."
-            .formatted(quoted(directory.instructions()), size)
+            .formatted(quotePath(directory.instructionsFile()), size)
         : "Delete %s (%s) once you are sure that this run was right."
-            .formatted(quoted(directory.path()), size);
+            .formatted(quotePath(directory.path()), size);
   }
 
   /**
    * Takes the second snapshot, and returns the {@code undo} command, if the run needs one and has
    * its files.
    */
-  private Optional<RevertStep> finishBackup(RevertSelection written, boolean completedNormally) {
-    if (snapshotBeforeRun().isEmpty() || !written.replacesData()) {
+  private Optional<RevertStep> finishBackup(
+      RevertSelection writtenSelection, boolean completedNormally) {
+    if (snapshotBeforeRun().isEmpty() || !writtenSelection.replacesData()) {
       return Optional.empty();
     }
     try {
-      savePaths(written);
-      RevertStep step = undoStep(written, takeSecondSnapshot(completedNormally));
-      runRecord.recordRevertCommand(step.commands().getFirst().strip(), files.directory().path());
+      savePaths(writtenSelection);
+      RevertStep step = undoStep(writtenSelection, takeSecondSnapshot(completedNormally));
+      runRecord.recordRevertCommand(
+          step.commands().getFirst().strip(), files.getOrCreateDirectory().path());
       return Optional.of(step);
     } catch (IOException failure) {
       files.warnAndRecordFailure(
           "The written paths couldn't be saved. To revert this run, pass %s to 'undo', with --path for each of them, and --old-credentials for each password or key that it replaced"
-              .formatted(quoted(snapshotBeforeRun().get())),
+              .formatted(quotePath(snapshotBeforeRun().get())),
           failure);
       return Optional.empty();
     }
@@ -329,32 +338,46 @@ public final class RevertRecorder {
     if (hasPause() && !completedNormally) {
       return Optional.empty();
     }
-    return files.takeAfter(completedNormally);
+    return files.takeSnapshotAfterRun(completedNormally);
   }
 
-  private RevertStep undoStep(RevertSelection written, Optional<Path> after) throws IOException {
+  private RevertStep undoStep(RevertSelection writtenSelection, Optional<Path> afterSnapshot)
+      throws IOException {
     CliCommand command =
-        written.command(snapshotBeforeRun().orElseThrow(), after, files.directory().pathFile());
-    List<String> first = new ArrayList<>();
-    if (!written.mountsBlockingUndo().isEmpty()) {
-      first.add(
-          "move %s to another path".formatted(String.join(" and ", written.mountsBlockingUndo())));
+        writtenSelection.undoCommand(
+            snapshotBeforeRun().orElseThrow(),
+            afterSnapshot,
+            files.getOrCreateDirectory().pathFile());
+    List<String> prerequisites = new ArrayList<>();
+    if (!writtenSelection.mountsBlockingUndo().isEmpty()) {
+      prerequisites.add(
+          "move %s to another path"
+              .formatted(String.join(" and ", writtenSelection.mountsBlockingUndo())));
     }
-    if (!written.namesBlockingUndo().isEmpty()) {
-      first.add("rename " + String.join(" and ", written.namesBlockingUndo()));
+    if (!writtenSelection.namesBlockingUndo().isEmpty()) {
+      prerequisites.add("rename " + String.join(" and ", writtenSelection.namesBlockingUndo()));
     }
     return new RevertStep(
-        RevertInstructions.TO_REVERT
-            + (after.isPresent() ? "" : ", and also any later edits at its paths")
-            + (first.isEmpty()
+        RevertInstructions.UNDO_INTRODUCTION
+            + (afterSnapshot.isPresent() ? "" : ", and also any later edits at its paths")
+            + (prerequisites.isEmpty()
                 ? ":"
-                : ", first %s, and then run:".formatted(String.join(", ", first))),
+                : ", first %s, and then run:".formatted(String.join(", ", prerequisites))),
         List.of(
-            report.suggestions().commands().withExplicitCluster().render(command).orElseThrow()));
+            report
+                .suggestions()
+                .commandRenderer()
+                .withExplicitCluster()
+                .render(command)
+                .orElseThrow()));
   }
 
-  private void savePaths(RevertSelection written) throws IOException {
-    files.directory().write(files.directory().pathFile(), String.join("\n", written.lines()));
+  private void savePaths(RevertSelection writtenSelection) throws IOException {
+    files
+        .getOrCreateDirectory()
+        .write(
+            files.getOrCreateDirectory().pathFile(),
+            String.join("\n", writtenSelection.pathFileLines()));
   }
 
   /** Returns whether revert.txt was written. Otherwise, the terminal gets all of its commands. */
@@ -365,16 +388,18 @@ public final class RevertRecorder {
     List<String> paragraphs = new ArrayList<>(List.of(fileHeader()));
     paragraphs.addAll(caveats);
     paragraphs.addAll(instructions.forFile());
-    String delete = "Once you are sure that this run was right, delete this directory";
-    if (firstBackup instanceof Backup.OfPause ofPause) {
-      paragraphs.add(ofPause.howToRestore());
-      paragraphs.add(delete + " and " + quoted(ofPause.snapshot()));
+    String deletionAdvice = "Once you are sure that this run was right, delete this directory";
+    if (firstBackup instanceof Backup.OfPause pauseBackup) {
+      paragraphs.add(pauseBackup.restoreAdvice());
+      paragraphs.add(deletionAdvice + " and " + quotePath(pauseBackup.snapshot()));
     } else {
-      paragraphs.add(delete + ".");
+      paragraphs.add(deletionAdvice + ".");
     }
     try {
-      files.directory().write(files.directory().instructions(), String.join("\n\n", paragraphs));
-      PlannedPaths.save(files.directory(), selection.changes());
+      files
+          .getOrCreateDirectory()
+          .write(files.getOrCreateDirectory().instructionsFile(), String.join("\n\n", paragraphs));
+      PlannedPaths.save(files.getOrCreateDirectory(), selection.changes());
       return true;
     } catch (IOException unwritable) {
       return false;
@@ -384,16 +409,16 @@ public final class RevertRecorder {
   private String fileHeader() {
     List<String> paths =
         selection.changes().stream()
-            .map(change -> report.suggestions().path(change.path()))
+            .map(change -> report.suggestions().quotedPath(change.path()))
             .toList();
     return String.join(
         "\n",
-        RevertInstructions.CLUSTER + Printable.escapeLine(report.cluster().id()),
-        RevertInstructions.STARTED + started,
-        RevertInstructions.PATHS + InputProblems.joinFirstTen(paths, ", "));
+        RevertInstructions.CLUSTER_ID_LABEL + Printable.escapeLine(report.cluster().id()),
+        RevertInstructions.STARTED_LABEL + startedAt,
+        RevertInstructions.PATHS_LABEL + InputProblems.joinFirstTen(paths, ", "));
   }
 
-  private static String quoted(Path path) {
+  private static String quotePath(Path path) {
     return Printable.shellWord(path.toString());
   }
 }

@@ -25,9 +25,10 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
    */
   public static final String REVERT_LINE_SUFFIX = "  # written or attempted";
 
-  RevertSelection limitedTo(Set<FullPath> written) {
+  RevertSelection limitedTo(Set<FullPath> writtenPaths) {
     return new RevertSelection(
-        namespace, changes.stream().filter(change -> written.contains(change.path())).toList());
+        namespace,
+        changes.stream().filter(change -> writtenPaths.contains(change.path())).toList());
   }
 
   boolean replacesData() {
@@ -35,21 +36,21 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
   }
 
   List<String> mountsBlockingUndo() {
-    return words(UndoLimits::movesMountAside);
+    return quotedPathsOf(UndoLimits::movesMountAside);
   }
 
   List<String> namesBlockingUndo() {
-    return words(UndoLimits::takesAnotherItemsName);
+    return quotedPathsOf(UndoLimits::takesAnotherItemsName);
   }
 
-  private List<String> words(Predicate<PlannedChange> isWanted) {
+  private List<String> quotedPathsOf(Predicate<PlannedChange> isWanted) {
     return changes.stream()
         .filter(isWanted)
-        .map(change -> SafeText.word(change.path().relativeTo(namespace)))
+        .map(change -> SafeText.quote(change.path().relativeTo(namespace)))
         .toList();
   }
 
-  List<String> lines() {
+  List<String> pathFileLines() {
     return changes.stream()
         .flatMap(change -> change.writtenPaths().stream())
         .filter(path -> path.text().startsWith(FullPath.namespacePrefix(namespace)))
@@ -63,23 +64,24 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
    * Returns the command. Without the second snapshot, it keeps the current credentials, because
    * someone may have rotated them since the run.
    */
-  CliCommand command(Path before, Optional<Path> after, Path pathFile) {
+  CliCommand undoCommand(Path beforeSnapshot, Optional<Path> afterSnapshot, Path pathFile) {
     return new SuggestedUndo(
-            before.toString(),
-            after.map(Path::toString),
-            typeable(UndoLimits::needsExactPath),
-            typeable(change -> after.isPresent() && UndoLimits.needsOldCredentials(change)),
-            /* exact= */ false,
+            beforeSnapshot.toString(),
+            afterSnapshot.map(Path::toString),
+            commandLinePathsOf(UndoLimits::needsExactPath),
+            commandLinePathsOf(
+                change -> afterSnapshot.isPresent() && UndoLimits.needsOldCredentials(change)),
+            /* isExact= */ false,
             Exclusions.NONE,
             /* hasPathFile= */ true)
         .withOptions(List.of("--paths", pathFile.toString()));
   }
 
-  private Set<FullPath> typeable(Predicate<PlannedChange> isWanted) {
+  private Set<FullPath> commandLinePathsOf(Predicate<PlannedChange> isWanted) {
     return changes.stream()
         .filter(isWanted)
         .map(change -> change.writtenPaths().getFirst())
-        .filter(path -> new CommandWords(namespace).path(path).toList().isPresent())
+        .filter(path -> new CommandWords(namespace).addPath(path).toListIfTypeable().isPresent())
         .collect(Collectors.toSet());
   }
 }

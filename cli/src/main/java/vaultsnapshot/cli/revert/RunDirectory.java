@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.restore.DiskSync;
  * The private directory that holds one run's snapshots, its list of paths, and how to revert it.
  */
 record RunDirectory(Path path) {
-  static final String INSTRUCTIONS = "revert.txt";
+  static final String INSTRUCTIONS_FILE_NAME = "revert.txt";
 
   /**
    * The free space that a snapshot must leave, because the disk may also hold a Vault node's data.
@@ -32,13 +32,13 @@ record RunDirectory(Path path) {
     var ownerOnly =
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
     StateDirectory.create(parent);
-    String stamp = SnapshotName.formatTime(now);
+    String timestamp = SnapshotName.formatTime(now);
     for (int number = 1; true; number++) {
       try {
-        Path created = Files.createDirectory(parent.resolve(stamp + "-" + number), ownerOnly);
-        DiskSync.syncDirectory(parent);
-        return new RunDirectory(created);
-      } catch (FileAlreadyExistsException taken) {
+        Path directory = Files.createDirectory(parent.resolve(timestamp + "-" + number), ownerOnly);
+        DiskSync.trySyncDirectory(parent);
+        return new RunDirectory(directory);
+      } catch (FileAlreadyExistsException nameInUse) {
         // Another run started in the same second, so try the next number.
       }
     }
@@ -56,12 +56,12 @@ record RunDirectory(Path path) {
     return path.resolve("paths");
   }
 
-  Path plannedPaths() {
+  Path plannedPathsFile() {
     return path.resolve("planned.json");
   }
 
-  Path instructions() {
-    return path.resolve(INSTRUCTIONS);
+  Path instructionsFile() {
+    return path.resolve(INSTRUCTIONS_FILE_NAME);
   }
 
   /** Replaces a file atomically, so that a full disk or a power loss leaves its earlier content. */
@@ -71,7 +71,7 @@ record RunDirectory(Path path) {
       Files.write(temporary, (text + "\n").getBytes(StandardCharsets.UTF_8));
       DiskSync.syncFile(temporary);
       Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-      DiskSync.syncDirectory(path);
+      DiskSync.trySyncDirectory(path);
     } finally {
       Files.deleteIfExists(temporary);
     }
@@ -82,8 +82,9 @@ record RunDirectory(Path path) {
    * leaves room for the second.
    */
   OutputStream openSnapshot(Path file) throws IOException {
-    long room = Files.getFileStore(path).getUsableSpace() - RESERVE_BYTES;
-    return limitSize(openPrivate(file), file.equals(beforeSnapshot()) ? room / 2 : room);
+    long availableBytes = Files.getFileStore(path).getUsableSpace() - RESERVE_BYTES;
+    return limitSize(
+        openPrivate(file), file.equals(beforeSnapshot()) ? availableBytes / 2 : availableBytes);
   }
 
   static OutputStream limitSize(OutputStream file, long maxBytes) {
@@ -103,20 +104,21 @@ record RunDirectory(Path path) {
 
   private static OutputStream openPrivate(Path file) throws IOException {
     if (Files.notExists(file)) {
-      SafetyBackup.createPrivate(file);
+      SafetyBackup.createPrivateFile(file);
     }
     return Files.newOutputStream(file);
   }
 
   long sizeBytes() {
-    return Stream.of(beforeSnapshot(), afterSnapshot(), pathFile(), plannedPaths(), instructions())
+    return Stream.of(
+            beforeSnapshot(), afterSnapshot(), pathFile(), plannedPathsFile(), instructionsFile())
         .mapToLong(file -> file.toFile().length())
         .sum();
   }
 
   /** Removes the directory of a run that has nothing to revert, or whose first snapshot failed. */
   void delete() {
-    Stream.of(beforeSnapshot(), pathFile(), plannedPaths(), instructions(), path)
+    Stream.of(beforeSnapshot(), pathFile(), plannedPathsFile(), instructionsFile(), path)
         .forEach(file -> file.toFile().delete());
   }
 }

@@ -17,34 +17,34 @@ import vaultsnapshot.core.tasks.Task;
 /** The snapshots that this program stored under a cluster's S3 prefix. They are listed once. */
 final class CatalogHistory implements SnapshotHistory {
   private final CatalogConnection connection;
-  private final Map<Entry, ListedSnapshot> listed = new HashMap<>();
-  private final Task<List<Entry>> entries = Task.memoize(this::list);
+  private final Map<Entry, ListedSnapshot> listingsByEntry = new HashMap<>();
+  private final Task<List<Entry>> entriesTask = Task.memoize(this::listEntries);
 
   CatalogHistory(CatalogConnection connection) {
     this.connection = connection;
   }
 
-  private List<Entry> list() throws IOException, InterruptedException {
-    List<Entry> all = new ArrayList<>();
+  private List<Entry> listEntries() throws IOException, InterruptedException {
+    List<Entry> allEntries = new ArrayList<>();
     for (ListedSnapshot snapshot : connection.catalog().list()) {
       SnapshotName name = snapshot.name();
-      all.add(
+      allEntries.add(
           new Entry(
               name.key(),
-              connection.settings().location(name.key()),
+              connection.settings().s3Url(name.key()),
               name.scheduledAt(),
               snapshot.sizeBytes(),
               name.isPreRestoreBackup(),
               snapshot.isArchived()));
-      listed.put(all.getLast(), snapshot);
+      listingsByEntry.put(allEntries.getLast(), snapshot);
     }
-    return all;
+    return allEntries;
   }
 
   @Override
   public Optional<Entry> get(int position) throws IOException, InterruptedException {
-    List<Entry> all = entries.run();
-    return position < all.size() ? Optional.of(all.get(position)) : Optional.empty();
+    List<Entry> allEntries = entriesTask.run();
+    return position < allEntries.size() ? Optional.of(allEntries.get(position)) : Optional.empty();
   }
 
   @Override
@@ -55,11 +55,11 @@ final class CatalogHistory implements SnapshotHistory {
 
   @Override
   public Optional<String> whyNotReadable(Entry entry) throws IOException, InterruptedException {
-    return listingOf(entry).whyNotReadable(connection.catalog());
+    return listingOf(entry).findUnreadableReason(connection.catalog());
   }
 
   private ListedSnapshot listingOf(Entry entry) {
-    return Objects.requireNonNull(listed.get(entry));
+    return Objects.requireNonNull(listingsByEntry.get(entry));
   }
 
   @Override

@@ -19,83 +19,87 @@ import vaultsnapshot.recovery.trust.HistoryNeighbors;
 /** Selects a snapshot by its time from the history that {@code --history} names. */
 record ExternalSnapshotSelector(CommandContext context, ExternalHistory history) {
   /** Returns the newest snapshot that was taken at or before a time. */
-  SelectedSnapshot newestUpTo(Instant until, SnapshotSelector.OnUnreadableMatch onUnreadableMatch)
+  SelectedSnapshot selectNewestUpTo(
+      Instant cutoff, SnapshotSelector.OnUnreadableMatch onUnreadableMatch)
       throws IOException, InterruptedException {
-    int position = positionAt(until);
-    HistoryFile chosen = history.timeline().get(position).orElseThrow();
+    int position = positionAt(cutoff);
+    HistoryFile chosenFile = history.timeline().readFileAt(position).orElseThrow();
     history.requireOneCluster(position);
     history.describeSkippedFolders().ifPresent(context::informOnce);
-    TimeMatch match = TimeMatch.of(history.storedHistory(), chosen, until);
-    reportSkipped(match, onUnreadableMatch);
-    NodeMismatch.find(history.storedHistory().tierFolders(), chosen)
-        .map(nodes -> CheckTexts.of(HistoryNeighbors.warningAbout(nodes, history.address())))
+    TimeMatch match = TimeMatch.of(history.storedHistory(), chosenFile, cutoff);
+    checkSkippedFiles(match, onUnreadableMatch);
+    NodeMismatch.find(history.storedHistory().tierFolderRules(), chosenFile)
+        .map(nodes ->
+            CheckTexts.warningText(HistoryNeighbors.warningAbout(nodes, history.address())))
         .ifPresent(context::warnOnce);
-    history.describeSingleSnapshot().ifPresent(context::informOnce);
-    return history.select(history.entryOf(chosen));
+    history.singleSnapshotHint().ifPresent(context::informOnce);
+    return history.select(history.entryOf(chosenFile));
   }
 
-  private int positionAt(Instant until) throws IOException, InterruptedException {
-    Optional<HistoryFile> oldest = Optional.empty();
-    for (int position = 0; history.timeline().get(position).isPresent(); position++) {
-      HistoryFile file = history.timeline().get(position).orElseThrow();
+  private int positionAt(Instant cutoff) throws IOException, InterruptedException {
+    Optional<HistoryFile> oldestFile = Optional.empty();
+    for (int position = 0; history.timeline().readFileAt(position).isPresent(); position++) {
+      HistoryFile file = history.timeline().readFileAt(position).orElseThrow();
       if (file.isSelectableByTime()) {
-        if (!file.time().isAfter(until)) {
+        if (!file.time().isAfter(cutoff)) {
           return position;
         }
-        oldest = Optional.of(file);
+        oldestFile = Optional.of(file);
       }
     }
-    if (oldest.isEmpty()) {
+    if (oldestFile.isEmpty()) {
       throw new ExplainedException(history.noSnapshotMessage(context));
     }
     history.describeSkippedFolders().ifPresent(context::informOnce);
-    history.describeSingleSnapshot().ifPresent(context::informOnce);
-    long unreadable =
+    history.singleSnapshotHint().ifPresent(context::informOnce);
+    long unreadableCount =
         history.timeline().filesReadSoFar().stream()
             .filter(file -> file.problem().isPresent())
             .count();
     throw new ExplainedException(
         "No snapshot was taken at or before %s. The oldest is %s, from %s.%s"
             .formatted(
-                until,
-                Printable.escapeLine(oldest.get().name()),
-                oldest.get().time(),
-                unreadable == 0
+                cutoff,
+                Printable.escapeLine(oldestFile.get().name()),
+                oldestFile.get().time(),
+                unreadableCount == 0
                     ? ""
                     : " The time of %s is unknown. To see why, run:%s"
                         .formatted(
-                            Amounts.count(unreadable, "other file"),
+                            Amounts.count(unreadableCount, "other file"),
                             CommandRenderer.of(context).line("list"))));
   }
 
-  private void reportSkipped(TimeMatch match, SnapshotSelector.OnUnreadableMatch onUnreadableMatch)
+  private void checkSkippedFiles(
+      TimeMatch match, SnapshotSelector.OnUnreadableMatch onUnreadableMatch)
       throws ExplainedException {
-    List<HistoryFile> blocking = match.skippedFilesThatForbidFallback();
-    if (onUnreadableMatch == SnapshotSelector.OnUnreadableMatch.FAILS && !blocking.isEmpty()) {
+    List<HistoryFile> blockingFiles = match.filesForbiddingFallback();
+    if (onUnreadableMatch == SnapshotSelector.OnUnreadableMatch.FAILS && !blockingFiles.isEmpty()) {
       throw new ExplainedException(
           "No snapshot was selected, because a file that can't be read may be a better match: %s\nTo use the snapshot of %s anyway, pass this instead of the time:\n  %s"
               .formatted(
-                  describe(blocking),
-                  match.file().time(),
-                  SafeText.word(history.locationOf(match.file()))));
+                  describeUnreadable(blockingFiles),
+                  match.snapshot().time(),
+                  SafeText.quote(history.locationOf(match.snapshot()))));
     }
     if (!match.skippedFiles().isEmpty()) {
       context.warnOnce(
-          "Warning: Skipped " + describe(blocking.isEmpty() ? match.skippedFiles() : blocking));
+          "Warning: Skipped "
+              + describeUnreadable(blockingFiles.isEmpty() ? match.skippedFiles() : blockingFiles));
     }
   }
 
-  private static String describe(List<HistoryFile> files) {
-    HistoryFile first = files.getFirst();
+  private static String describeUnreadable(List<HistoryFile> files) {
+    HistoryFile firstFile = files.getFirst();
     return "%s, stored at %s%s. %s%s"
         .formatted(
-            Printable.escapeLine(first.name()),
-            first.storedAt().truncatedTo(ChronoUnit.SECONDS),
+            Printable.escapeLine(firstFile.name()),
+            firstFile.storedAt().truncatedTo(ChronoUnit.SECONDS),
             files.size() == 1
                 ? ""
                 : " (and %s, which 'list' shows)"
                     .formatted(Amounts.count(files.size() - 1, "earlier file")),
-            first.problem().orElseThrow(),
-            first.mayBeCompressedOrEncrypted() ? " " + ExternalHistory.HOW_TO_UNPACK : "");
+            firstFile.problem().orElseThrow(),
+            firstFile.mayBeCompressedOrEncrypted() ? " " + ExternalHistory.UNPACK_ADVICE : "");
   }
 }

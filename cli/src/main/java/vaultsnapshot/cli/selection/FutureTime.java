@@ -19,7 +19,7 @@ public final class FutureTime {
    */
   private static final Duration TOLERANCE = Duration.ofMinutes(5);
 
-  private static final ZoneOffset EARLIEST_ZONE = ZoneOffset.ofHours(14);
+  private static final ZoneOffset EASTERNMOST_OFFSET = ZoneOffset.ofHours(14);
 
   private FutureTime() {}
 
@@ -29,10 +29,10 @@ public final class FutureTime {
    *
    * @param subject the start of the error message, such as the argument's name
    */
-  public static void refuseAsStart(CommandContext context, String subject, String argument)
+  public static void requireNotFuture(CommandContext context, String subject, String argument)
       throws InvalidInputException {
     if (isFuture(context, argument)) {
-      throw new InvalidInputException(subject, explain(context, argument));
+      throw new InvalidInputException(subject, futureTimeMessage(context, argument));
     }
   }
 
@@ -40,11 +40,14 @@ public final class FutureTime {
    * Rejects a future time if the command runs on a terminal. In a script, only prints a warning,
    * and the command then uses the newest snapshot.
    */
-  static void check(CommandContext context, String argument) throws InvalidInputException {
+  static void rejectOrWarnIfFuture(CommandContext context, String argument)
+      throws InvalidInputException {
     if (context.isInteractive()) {
-      refuseAsStart(context, "Invalid arguments", argument);
+      requireNotFuture(context, "Invalid arguments", argument);
     } else if (isFuture(context, argument)) {
-      context.warn("Warning: %s. Using the newest snapshot.".formatted(explain(context, argument)));
+      context.warn(
+          "Warning: %s. Using the newest snapshot."
+              .formatted(futureTimeMessage(context, argument)));
     }
   }
 
@@ -54,16 +57,16 @@ public final class FutureTime {
       return TimeConverter.parseDateTime(argument).get().isAfter(now.plus(TOLERANCE));
     }
     return TimeConverter.parseUpperBound(argument).isPresent()
-        && LocalDate.parse(argument).isAfter(LocalDate.ofInstant(now, EARLIEST_ZONE));
+        && LocalDate.parse(argument).isAfter(LocalDate.ofInstant(now, EASTERNMOST_OFFSET));
   }
 
-  private static String explain(CommandContext context, String argument) {
+  private static String futureTimeMessage(CommandContext context, String argument) {
     Instant now = context.clock().instant().truncatedTo(ChronoUnit.MINUTES);
-    ZoneOffset own = context.zone().getRules().getOffset(now);
+    ZoneOffset localOffset = context.zone().getRules().getOffset(now);
     return "%s is in the future. It is %s now, and times are UTC. For a local time, add its offset, as in %s"
         .formatted(
             argument,
             now.atOffset(ZoneOffset.UTC),
-            now.atOffset(own.equals(ZoneOffset.UTC) ? ZoneOffset.ofHours(9) : own));
+            now.atOffset(localOffset.equals(ZoneOffset.UTC) ? ZoneOffset.ofHours(9) : localOffset));
   }
 }

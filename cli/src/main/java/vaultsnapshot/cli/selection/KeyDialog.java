@@ -34,15 +34,15 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
   public void show(UnsealNotice notice) {
     if (notice instanceof UnsealNotice.UsesSpareKey
         || notice instanceof UnsealNotice.UsedSpareKeyAgain) {
-      context.warn(text(notice));
+      context.warn(noticeText(notice));
     } else if (notice instanceof UnsealNotice.UsesServiceKey(String name)) {
-      context.inform(context.outputState().textKindForKey(name), text(notice));
+      context.inform(context.outputState().textKindForKey(name), noticeText(notice));
     } else {
-      context.inform(text(notice));
+      context.inform(noticeText(notice));
     }
   }
 
-  private static String text(UnsealNotice notice) {
+  private static String noticeText(UnsealNotice notice) {
     return switch (notice) {
       case UnsealNotice.UsesServiceKey(String name) ->
           "Decrypting with " + Printable.escapeLine(name);

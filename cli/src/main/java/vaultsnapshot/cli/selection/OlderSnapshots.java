@@ -13,17 +13,18 @@ import vaultsnapshot.core.text.Printable;
  * Searches older snapshots for data that a newer snapshot doesn't have. Reads them one by one
  * instead of bisecting, because the data may have existed only for a short time.
  *
- * @param start the position in the history of the first snapshot to search
+ * @param startPosition the position in the history of the first snapshot to search
  */
-public record OlderSnapshots(CommandContext context, SnapshotHistory history, int start) {
+public record OlderSnapshots(CommandContext context, SnapshotHistory history, int startPosition) {
 
   public List<SnapshotHistory.Entry> newestFirst() throws IOException, InterruptedException {
-    return history.newestFirst(start, history.maxSearched());
+    return history.newestFirst(startPosition, history.maxSnapshotsPerSearch());
   }
 
   /** Returns the first snapshot that a search leaves out because of its limit. */
-  public Optional<SnapshotHistory.Entry> firstOmitted() throws IOException, InterruptedException {
-    return history.get(start + newestFirst().size());
+  public Optional<SnapshotHistory.Entry> firstBeyondLimit()
+      throws IOException, InterruptedException {
+    return history.get(startPosition + newestFirst().size());
   }
 
   /** Returns the snapshots that are older than the snapshot at a location, if there are any. */
@@ -55,11 +56,11 @@ public record OlderSnapshots(CommandContext context, SnapshotHistory history, in
   }
 
   /** Describes the number of snapshots and their total size, for a message. */
-  public String describe() throws IOException, InterruptedException {
-    return describeAs("older snapshot");
+  public String describeCountAndSize() throws IOException, InterruptedException {
+    return describeCountAndSizeAs("older snapshot");
   }
 
-  public String describeAs(String noun) throws IOException, InterruptedException {
+  public String describeCountAndSizeAs(String noun) throws IOException, InterruptedException {
     List<SnapshotHistory.Entry> entries = newestFirst();
     long bytes = entries.stream().mapToLong(SnapshotHistory.Entry::sizeBytes).sum();
     return "%s (%s)".formatted(Amounts.count(entries.size(), noun), Amounts.size(bytes));
@@ -68,7 +69,8 @@ public record OlderSnapshots(CommandContext context, SnapshotHistory history, in
   /** Reads a snapshot, and returns whether the search can end. */
   @FunctionalInterface
   public interface Reader {
-    boolean read(SnapshotHistory.Entry entry) throws IOException, InterruptedException;
+    boolean visitAndShouldStop(SnapshotHistory.Entry entry)
+        throws IOException, InterruptedException;
   }
 
   /** Reads the snapshots from newest to oldest, and tells the user which ones it skips. */
@@ -77,15 +79,16 @@ public record OlderSnapshots(CommandContext context, SnapshotHistory history, in
     for (int i = 0; i < entries.size(); i++) {
       SnapshotHistory.Entry entry = entries.get(i);
       context.showStep("Searching snapshot %d of %d.".formatted(i + 1, entries.size()));
-      Optional<String> unreadable = history.whyNotReadable(entry);
-      if (unreadable.isPresent()) {
+      Optional<String> unreadableReason = history.whyNotReadable(entry);
+      if (unreadableReason.isPresent()) {
         context.inform(
-            "Not searched: %s. %s".formatted(Printable.escapeLine(entry.name()), unreadable.get()));
+            "Not searched: %s. %s"
+                .formatted(Printable.escapeLine(entry.name()), unreadableReason.get()));
       } else if (entry.isPreRestoreBackup()) {
         context.inform(
             "Skipped %s, which was taken just before a restore and may contain bad data. To use it anyway, add --snapshot %s"
                 .formatted(Printable.escapeLine(entry.name()), Printable.shellWord(entry.name())));
-      } else if (reader.read(entry)) {
+      } else if (reader.visitAndShouldStop(entry)) {
         return;
       }
     }

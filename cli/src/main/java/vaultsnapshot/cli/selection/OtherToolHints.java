@@ -25,7 +25,7 @@ import vaultsnapshot.stack.AwsAccount;
  * nothing if that fails.
  */
 public final class OtherToolHints {
-  private static final int MAX_FOLDERS = 5;
+  private static final int MAX_SUGGESTED_HISTORIES = 5;
 
   /**
    * The options that a suggested command drops: it must ask before it writes from other snapshots,
@@ -39,7 +39,7 @@ public final class OtherToolHints {
   private OtherToolHints() {}
 
   /** Prints the hint after a command has found nothing in the cluster's snapshots. */
-  public static void printHint(CommandContext context) throws InterruptedException {
+  public static void printHintIfAny(CommandContext context) throws InterruptedException {
     findHint(context).ifPresent(context::informOnce);
   }
 
@@ -50,7 +50,7 @@ public final class OtherToolHints {
     }
     try (CatalogConnection connection = CatalogConnection.open(context)) {
       return describeUnderClusterPrefix(context, connection);
-    } catch (IOException onlyAHint) {
+    } catch (IOException ignored) {
       return Optional.empty();
     }
   }
@@ -58,62 +58,66 @@ public final class OtherToolHints {
   /** Describes the other tools' snapshots under the cluster's own prefix. */
   static Optional<String> describeUnderClusterPrefix(
       CommandContext context, CatalogConnection connection) throws InterruptedException {
-    List<String> keys = list(connection).stream().map(S3Object::key).toList();
+    List<String> keys = listOtherToolsSnapshots(connection).stream().map(S3Object::key).toList();
     return keys.isEmpty()
         ? Optional.empty()
         : Optional.of(
             "%s also has %s from another tool, which this command didn't read. To include %s, run:%s"
                 .formatted(
-                    prefixOf(connection),
+                    clusterPrefixUri(connection),
                     Amounts.count(keys.size(), "snapshot"),
                     keys.size() == 1 ? "it" : "them",
-                    commands(context, connection, keys)));
+                    suggestedCommandLines(context, connection, keys)));
   }
 
   /** Describes the folders outside the cluster's prefix that have other tools' snapshots. */
   static Optional<String> describeOutsideClusterPrefix(
       CommandContext context, CatalogConnection connection, BucketOverview overview) {
-    String own = connection.settings().keyPrefix();
+    String clusterPrefix = connection.settings().keyPrefix();
     List<String> keys =
         overview.otherToolsSnapshotKeys().stream()
-            .filter(key -> own.isEmpty() || !key.startsWith(own))
+            .filter(key -> clusterPrefix.isEmpty() || !key.startsWith(clusterPrefix))
             .toList();
     return keys.isEmpty()
         ? Optional.empty()
         : Optional.of(
             "The bucket contains snapshots from other tools. To use those of one prefix, run:"
-                + commands(context, connection, keys));
+                + suggestedCommandLines(context, connection, keys));
   }
 
   /**
    * Warns if another tool stored snapshots between the selected snapshot and the requested time.
    */
-  static void warnIfCloser(
-      CommandContext context, CatalogConnection connection, SnapshotName selected, Instant until)
+  static void warnIfCloserSnapshotExists(
+      CommandContext context,
+      CatalogConnection connection,
+      SnapshotName selectedName,
+      Instant cutoff)
       throws InterruptedException {
-    List<String> closer =
-        list(connection).stream()
+    List<String> closerKeys =
+        listOtherToolsSnapshots(connection).stream()
             .filter(object ->
-                object.lastModified().isAfter(selected.scheduledAt())
-                    && !object.lastModified().isAfter(until))
+                object.lastModified().isAfter(selectedName.scheduledAt())
+                    && !object.lastModified().isAfter(cutoff))
             .map(S3Object::key)
             .toList();
-    if (!closer.isEmpty()) {
+    if (!closerKeys.isEmpty()) {
       context.warnOnce(
           "Warning: Using %s, but another tool stored %s in %s after it. To choose among all of them, run:%s"
               .formatted(
-                  selected.key(),
-                  Amounts.count(closer.size(), "snapshot"),
-                  prefixOf(connection),
-                  commands(context, connection, closer)));
+                  selectedName.key(),
+                  Amounts.count(closerKeys.size(), "snapshot"),
+                  clusterPrefixUri(connection),
+                  suggestedCommandLines(context, connection, closerKeys)));
     }
   }
 
-  private static String prefixOf(CatalogConnection connection) {
-    return connection.settings().location(connection.settings().keyPrefix());
+  private static String clusterPrefixUri(CatalogConnection connection) {
+    return connection.settings().s3Url(connection.settings().keyPrefix());
   }
 
-  private static List<S3Object> list(CatalogConnection connection) throws InterruptedException {
+  private static List<S3Object> listOtherToolsSnapshots(CatalogConnection connection)
+      throws InterruptedException {
     if (connection.settings().cluster().isEmpty()) {
       return List.of();
     }
@@ -121,7 +125,7 @@ public final class OtherToolHints {
       return connection.catalog().bucket().list().stream()
           .filter(object -> BucketOverview.isOtherToolsSnapshot(object.key()))
           .toList();
-    } catch (BucketException onlyAHint) {
+    } catch (BucketException ignored) {
       return List.of();
     }
   }
@@ -130,67 +134,71 @@ public final class OtherToolHints {
    * Returns a command for each folder that holds these keys. Folders with the cluster's name come
    * first.
    */
-  private static String commands(
+  private static String suggestedCommandLines(
       CommandContext context, CatalogConnection connection, List<String> keys) {
     String cluster = connection.settings().cluster();
-    List<HistoryAddress> folders =
+    List<HistoryAddress> historyAddresses =
         keys.stream()
-            .map(key -> HistoryAddress.ofHistoryContaining(connection.settings().location(key)))
+            .map(key -> HistoryAddress.ofHistoryContaining(connection.settings().s3Url(key)))
             .distinct()
             .sorted(
-                Comparator.comparing((HistoryAddress folder) ->
-                        !("/" + folder.s3Prefix()).contains("/" + cluster + "/"))
-                    .thenComparing(folder -> !folder.s3Prefix().contains(cluster))
+                Comparator.comparing((HistoryAddress historyAddress) ->
+                        !("/" + historyAddress.s3Prefix()).contains("/" + cluster + "/"))
+                    .thenComparing(historyAddress -> !historyAddress.s3Prefix().contains(cluster))
                     .thenComparing(HistoryAddress::folder))
             .toList();
     CommandRenderer renderer = CommandRenderer.plain(context.namespace());
-    return folders.stream()
-            .limit(MAX_FOLDERS)
-            .map(folder -> renderer.line(withHistory(context, folder)))
+    return historyAddresses.stream()
+            .limit(MAX_SUGGESTED_HISTORIES)
+            .map(historyAddress -> renderer.line(argumentsWithHistory(context, historyAddress)))
             .collect(Collectors.joining())
-        + (folders.size() > MAX_FOLDERS ? "\nThere are more such prefixes." : "");
+        + (historyAddresses.size() > MAX_SUGGESTED_HISTORIES
+            ? "\nThere are more such prefixes."
+            : "");
   }
 
   /**
    * Returns the running command's arguments with the option, or those of {@code list} if the
    * command doesn't have it.
    */
-  private static List<String> withHistory(CommandContext context, HistoryAddress folder) {
-    List<String> typed = context.historyOption().arguments();
-    int end = typed.contains("--") ? typed.indexOf("--") : typed.size();
+  private static List<String> argumentsWithHistory(
+      CommandContext context, HistoryAddress historyAddress) {
+    List<String> typedArguments = context.historyOption().arguments();
+    int endOfOptions =
+        typedArguments.contains("--") ? typedArguments.indexOf("--") : typedArguments.size();
     List<String> words = new ArrayList<>();
-    for (int i = 0; i < end; i++) {
-      String name = typed.get(i).replaceFirst("=.*", "");
+    for (int i = 0; i < endOfOptions; i++) {
+      String name = typedArguments.get(i).replaceFirst("=.*", "");
       if (DROPPED_OPTIONS.contains(name)) {
-        i += name.equals(typed.get(i)) ? 1 : 0;
+        i += name.equals(typedArguments.get(i)) ? 1 : 0;
       } else if (!DROPPED_FLAGS.contains(name)) {
-        words.add(typed.get(i));
+        words.add(typedArguments.get(i));
       }
     }
-    boolean hasOption =
+    boolean acceptsHistory =
         !words.isEmpty()
             && CommandRenderer.inheritedBy(words.getFirst())
-                .contains(CommandRenderer.Inherited.HISTORY);
-    if (!hasOption) {
+                .contains(CommandRenderer.InheritedSetting.HISTORY);
+    if (!acceptsHistory) {
       words = new ArrayList<>(List.of("list"));
     }
-    words.addAll(List.of(HistoryOption.OPTION, folder.toOptionValue()));
+    words.addAll(List.of(HistoryOption.OPTION, historyAddress.toOptionValue()));
 
     // With the option, no stack is searched, so pass on the profile and Region that led to this
     // bucket.
-    Optional<AwsAccount> ofStack = context.clusterChoice().accountOf(folder.bucket());
+    Optional<AwsAccount> stackAccount = context.clusterChoice().accountOf(historyAddress.bucket());
     Optional<String> profile =
-        context.aws().profileOption().or(() -> ofStack.flatMap(AwsAccount::profile));
+        context.aws().profileOption().or(() -> stackAccount.flatMap(AwsAccount::profile));
     Optional<String> region =
-        context.aws().regionOption().or(() -> ofStack.map(AwsAccount::region));
+        context.aws().regionOption().or(() -> stackAccount.map(AwsAccount::region));
     if (profile.isPresent()) {
       words.addAll(List.of("--profile", profile.get()));
     }
     if (region.isPresent()) {
       words.addAll(List.of("--region", region.get()));
     }
-    if (hasOption) {
-      words.addAll(typed.subList(end, typed.size()));
+    if (acceptsHistory) {
+      words.addAll(typedArguments.subList(endOfOptions, typedArguments.size()));
     }
     return words;
   }

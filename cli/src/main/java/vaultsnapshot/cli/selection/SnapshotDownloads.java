@@ -28,9 +28,9 @@ public final class SnapshotDownloads implements AutoCloseable {
   private final CommandContext context;
   private final SnapshotHistory history;
   private final Map<Entry, Entry> successors = new HashMap<>();
-  private final Map<Entry, Download> started = new HashMap<>();
+  private final Map<Entry, Download> prefetches = new HashMap<>();
 
-  private record Download(ExecutorService thread, Future<TemporarySnapshot> copy) {}
+  private record Download(ExecutorService executor, Future<TemporarySnapshot> future) {}
 
   /**
    * Prepares the downloads, without starting any.
@@ -50,71 +50,71 @@ public final class SnapshotDownloads implements AutoCloseable {
    * computed, because only a plan needs that; see {@link TemporarySnapshot#computeSha256}.
    */
   public TemporarySnapshot fetch(Entry entry) throws IOException, InterruptedException {
-    if (!started.containsKey(entry)) {
-      cancel();
+    if (!prefetches.containsKey(entry)) {
+      cancelPrefetches();
     }
     if (successors.containsKey(entry)) {
-      start(successors.get(entry));
+      prefetchIfPossible(successors.get(entry));
     }
-    Download download = started.get(entry);
+    Download download = prefetches.get(entry);
     if (download != null) {
       try {
-        TemporarySnapshot copy = Task.await(download.copy());
-        started.remove(entry);
-        download.thread().close();
-        return copy.postponeRaftIndexCheck();
+        TemporarySnapshot snapshot = Task.await(download.future());
+        prefetches.remove(entry);
+        download.executor().close();
+        return snapshot.postponeRaftIndexCheck();
       } catch (DamagedArchiveException damaged) {
-        started.remove(entry);
-        download.thread().close();
+        prefetches.remove(entry);
+        download.executor().close();
         throw damaged;
       } catch (IOException failure) {
         // The prefetch may have lacked disk space or bandwidth, so cancel all background downloads
         // and retry in the foreground. If the failure had another cause, the retry reports it.
-        cancel();
+        cancelPrefetches();
       }
     }
     return TemporarySnapshot.unpack(context, history.select(entry)).postponeRaftIndexCheck();
   }
 
-  private void start(Entry next) throws IOException, InterruptedException {
-    if (next.isPreRestoreBackup()
-        || next.isArchived()
+  private void prefetchIfPossible(Entry nextEntry) throws IOException, InterruptedException {
+    if (nextEntry.isPreRestoreBackup()
+        || nextEntry.isArchived()
         || context.temporaryDirectory().toFile().getUsableSpace()
-            < FREE_SPACE_FACTOR * next.sizeBytes()) {
+            < FREE_SPACE_FACTOR * nextEntry.sizeBytes()) {
       return;
     }
     SelectedSnapshot selected;
     try {
       // Send the first request from the caller's thread, because renewing AWS credentials can
       // prompt for an MFA code.
-      selected = history.select(next);
-    } catch (ExplainedException reportedWhenItIsFetched) {
+      selected = history.select(nextEntry);
+    } catch (ExplainedException reportedByFetch) {
       return;
     }
     ExecutorService thread =
         Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("download-ahead").factory());
-    started.put(
-        next,
+    prefetches.put(
+        nextEntry,
         new Download(
             thread, thread.submit(() -> TemporarySnapshot.unpackInBackground(context, selected))));
   }
 
   /** Cancels the prefetch, and deletes its file. */
-  public void cancel() throws IOException {
-    for (Download download : started.values()) {
-      download.thread().shutdownNow();
-      download.thread().close();
-      if (download.copy().state() == Future.State.SUCCESS) {
-        download.copy().resultNow().close();
+  public void cancelPrefetches() throws IOException {
+    for (Download download : prefetches.values()) {
+      download.executor().shutdownNow();
+      download.executor().close();
+      if (download.future().state() == Future.State.SUCCESS) {
+        download.future().resultNow().close();
       }
     }
-    started.clear();
+    prefetches.clear();
   }
 
   @Override
   public void close() throws IOException {
-    context.status().erase();
-    cancel();
+    context.statusLine().erase();
+    cancelPrefetches();
   }
 }

@@ -11,15 +11,16 @@ import vaultsnapshot.core.errors.ExplainedException;
  * when something happened, but not when snapshots were taken.
  *
  * @param snapshotTime when the selected snapshot was taken
- * @param next the first snapshot after the requested time, if one exists yet
+ * @param nextSnapshot the first snapshot after the requested time, if one exists yet
  */
-public record SnapshotGap(Instant snapshotTime, Instant requestedTime, Optional<Next> next) {
+public record SnapshotGap(
+    Instant snapshotTime, Instant requestedTime, Optional<NextSnapshot> nextSnapshot) {
   /**
    * The first snapshot after the requested time.
    *
    * @param name the argument that selects the snapshot
    */
-  public record Next(String name, Instant time) {}
+  public record NextSnapshot(String name, Instant time) {}
 
   /**
    * Returns the gap between the time in {@code argument} and the selected snapshot. Returns nothing
@@ -28,12 +29,12 @@ public record SnapshotGap(Instant snapshotTime, Instant requestedTime, Optional<
    */
   public static Optional<SnapshotGap> of(String argument, SelectedSnapshot selected)
       throws IOException, InterruptedException {
-    Optional<Instant> asked = TimeConverter.parseDateTime(argument);
-    if (asked.isEmpty() || selected.history().isEmpty()) {
+    Optional<Instant> typedTime = TimeConverter.parseDateTime(argument);
+    if (typedTime.isEmpty() || selected.history().isEmpty()) {
       return Optional.empty();
     }
     Instant takenAt = selected.takenAt().orElseThrow();
-    if (!asked.get().isAfter(takenAt)) {
+    if (!typedTime.get().isAfter(takenAt)) {
       return Optional.empty();
     }
 
@@ -46,22 +47,22 @@ public record SnapshotGap(Instant snapshotTime, Instant requestedTime, Optional<
                     selected.location()
                         + " was deleted while this command ran. Run the command again."));
     Instant listedAt = history.get(position).orElseThrow().time();
-    if (asked.get().equals(listedAt)) {
+    if (typedTime.get().equals(listedAt)) {
       return Optional.empty();
     }
     return Optional.of(
-        new SnapshotGap(takenAt, asked.get(), findNext(history, listedAt, asked.get())));
+        new SnapshotGap(takenAt, typedTime.get(), findNext(history, listedAt, typedTime.get())));
   }
 
-  private static Optional<Next> findNext(
+  private static Optional<NextSnapshot> findNext(
       SnapshotHistory history, Instant start, Instant requestedTime)
       throws IOException, InterruptedException {
-    for (SnapshotHistory.Entry entry : history.since(start).reversed()) {
+    for (SnapshotHistory.Entry entry : history.entriesSince(start).reversed()) {
       // Skip pre-restore backups, as selecting a snapshot by time does.
       if (!entry.isPreRestoreBackup()) {
         Optional<Instant> takenAt = history.takenAt(entry).filter(requestedTime::isBefore);
         if (takenAt.isPresent()) {
-          return Optional.of(new Next(entry.name(), takenAt.get()));
+          return Optional.of(new NextSnapshot(entry.name(), takenAt.get()));
         }
       }
     }

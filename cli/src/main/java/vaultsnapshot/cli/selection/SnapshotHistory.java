@@ -31,8 +31,10 @@ public interface SnapshotHistory extends AutoCloseable {
 
   /** Opens the history that the command's options and variables specify. The caller closes it. */
   static SnapshotHistory open(CommandContext context) throws IOException, InterruptedException {
-    Optional<ExternalHistory> folder = ExternalHistory.of(context);
-    return folder.isPresent() ? folder.get() : new CatalogHistory(CatalogConnection.open(context));
+    Optional<ExternalHistory> externalHistory = ExternalHistory.of(context);
+    return externalHistory.isPresent()
+        ? externalHistory.get()
+        : new CatalogHistory(CatalogConnection.open(context));
   }
 
   /**
@@ -73,7 +75,7 @@ public interface SnapshotHistory extends AutoCloseable {
   }
 
   /** Returns the maximum number of snapshots that one search reads. */
-  default int maxSearched() {
+  default int maxSnapshotsPerSearch() {
     return Integer.MAX_VALUE;
   }
 
@@ -84,9 +86,10 @@ public interface SnapshotHistory extends AutoCloseable {
   default void requireOneCluster(int position) throws IOException, InterruptedException {}
 
   /** Returns the position of the newest entry that matches. */
-  default OptionalInt positionOf(Predicate<Entry> wanted) throws IOException, InterruptedException {
+  default OptionalInt positionOf(Predicate<Entry> isWanted)
+      throws IOException, InterruptedException {
     for (int position = 0; get(position).isPresent(); position++) {
-      if (wanted.test(get(position).orElseThrow())) {
+      if (isWanted.test(get(position).orElseThrow())) {
         return OptionalInt.of(position);
       }
     }
@@ -109,7 +112,7 @@ public interface SnapshotHistory extends AutoCloseable {
    */
   default long countBetween(String location, Instant end) throws IOException, InterruptedException {
     Instant start = timeOf(location).orElse(end);
-    return after(location).stream()
+    return entriesAfter(location).stream()
         .filter(entry -> !entry.isPreRestoreBackup())
         .map(Entry::time)
         .filter(time -> time.isAfter(start) && time.isBefore(end))
@@ -127,7 +130,7 @@ public interface SnapshotHistory extends AutoCloseable {
   }
 
   /** Returns the entries at or after a time, newest first. */
-  default List<Entry> since(Instant time) throws IOException, InterruptedException {
+  default List<Entry> entriesSince(Instant time) throws IOException, InterruptedException {
     return newestFirst(
         0, positionOf(entry -> entry.time().isBefore(time)).orElse(Integer.MAX_VALUE));
   }
@@ -136,7 +139,7 @@ public interface SnapshotHistory extends AutoCloseable {
    * Returns the entries that follow the snapshot at a location, oldest first, without ignorable
    * ones. There are none if the history lacks that snapshot.
    */
-  default List<Entry> after(String location) throws IOException, InterruptedException {
+  default List<Entry> entriesAfter(String location) throws IOException, InterruptedException {
     return newestFirst(0, positionOf(location).orElse(0)).reversed().stream()
         .filter(entry -> !isIgnorable(entry))
         .toList();

@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.listing.NewestSnapshot;
  */
 public final class SnapshotSelector {
   /** The help text for an argument that selects a snapshot. */
-  public static final String DESCRIPTION =
+  public static final String ARGUMENT_HELP =
       "Use 'newest', a file, a label, or an S3 key from 'list'. A UTC date or time (2026-11-22T14:00Z) or an age (2h) selects the last snapshot up to then.";
 
   public static final String NEWEST = "newest";
@@ -51,10 +51,10 @@ public final class SnapshotSelector {
   public static SelectedSnapshot select(
       CommandContext context, String argument, OnUnreadableMatch onUnreadableMatch)
       throws IOException, InterruptedException {
-    SelectedSnapshot selected = find(context, argument, onUnreadableMatch);
+    SelectedSnapshot selected = selectWithoutFormatCheck(context, argument, onUnreadableMatch);
     try {
       requireRaftArchive(context, selected);
-      showLocalTime(context, argument, selected);
+      showLocalTimeIfAmbiguous(context, argument, selected);
       return selected;
     } catch (IOException | InterruptedException failure) {
       selected.close();
@@ -66,23 +66,26 @@ public final class SnapshotSelector {
    * Shows the selected snapshot's local time, in case the user didn't realize that the argument is
    * UTC.
    */
-  private static void showLocalTime(
+  private static void showLocalTimeIfAmbiguous(
       CommandContext context, String argument, SelectedSnapshot selected)
       throws InterruptedException {
-    Optional<String> typed =
+    Optional<String> zonelessTime =
         TimeConverter.lacksZone(argument)
             ? Optional.of(argument)
-            : RelativeTime.findBareTime(argument, context.historyOption().arguments());
-    if (typed.isPresent()) {
+            : RelativeTimeConverter.findBareTime(argument, context.historyOption().arguments());
+    if (zonelessTime.isPresent()) {
       selected
           .takenAt()
           .map(time -> time.atZone(context.zone()))
-          .filter(local -> !local.getOffset().equals(ZoneOffset.UTC))
-          .ifPresent(local ->
+          .filter(localTime -> !localTime.getOffset().equals(ZoneOffset.UTC))
+          .ifPresent(localTime ->
               context.inform(
                   ("%s is interpreted as UTC. The selected snapshot is from %s, which is %s"
                           + " in your local time.")
-                      .formatted(typed.get(), local.toInstant(), local.toOffsetDateTime())));
+                      .formatted(
+                          zonelessTime.get(),
+                          localTime.toInstant(),
+                          localTime.toOffsetDateTime())));
     }
   }
 
@@ -92,7 +95,7 @@ public final class SnapshotSelector {
    */
   public static void requireRaftArchive(CommandContext context, SelectedSnapshot selected)
       throws IOException, InterruptedException {
-    if (selected instanceof SnapshotInBucket stored && stored.isFromThisProgram()) {
+    if (selected instanceof SnapshotInBucket inBucket && inBucket.isFromThisProgram()) {
       return;
     }
     Optional<ExplainedException> refusal =
@@ -100,7 +103,7 @@ public final class SnapshotSelector {
             context,
             "Reading",
             file ->
-                NonSnapshotFile.findRefusal(
+                NonSnapshotFile.findUnusableFileError(
                     file, selected.location(), context.aws().optionsToSuggest(), Path.of("")));
     if (refusal.isPresent()) {
       throw refusal.get();
@@ -111,107 +114,108 @@ public final class SnapshotSelector {
    * Returns the snapshot that {@code argument} selects. Unlike {@link #select}, doesn't check that
    * the file is a plain Raft snapshot.
    */
-  public static SelectedSnapshot find(CommandContext context, String argument)
+  public static SelectedSnapshot selectWithoutFormatCheck(CommandContext context, String argument)
       throws IOException, InterruptedException {
-    return find(context, argument, OnUnreadableMatch.WARNS);
+    return selectWithoutFormatCheck(context, argument, OnUnreadableMatch.WARNS);
   }
 
-  private static SelectedSnapshot find(
+  private static SelectedSnapshot selectWithoutFormatCheck(
       CommandContext context, String argument, OnUnreadableMatch onUnreadableMatch)
       throws IOException, InterruptedException {
-    Optional<Path> file = SnapshotFile.find(argument);
+    Optional<Path> file = SnapshotFile.findPath(argument);
     if (file.isPresent() || CatalogConnection.isS3Uri(argument)) {
       String location =
           file.map(path -> path.toAbsolutePath().normalize().toString()).orElse(argument);
-      Optional<ExternalHistory> around = ExternalHistory.containing(context, location);
-      if (around.isPresent()) {
-        return around.get().selectAt(location);
+      Optional<ExternalHistory> enclosingHistory = ExternalHistory.containing(context, location);
+      if (enclosingHistory.isPresent()) {
+        return enclosingHistory.get().selectAt(location);
       }
     } else if (context.historyOption().address().isPresent()) {
-      return findInFolder(
+      return selectFromHistory(
           context, ExternalHistory.of(context).orElseThrow(), argument, onUnreadableMatch);
     }
     if (file.isPresent()) {
       return SnapshotFile.select(file.get());
     }
     CatalogConnection connection = CatalogConnection.openFor(context, argument);
-    Optional<String> foreign = CatalogConnection.otherToolsObjectKey(argument);
-    return foreign.isPresent()
-        ? SnapshotInBucket.select(connection, foreign.get())
+    Optional<String> otherToolsKey = CatalogConnection.otherToolsObjectKey(argument);
+    return otherToolsKey.isPresent()
+        ? SnapshotInBucket.select(connection, otherToolsKey.get())
         : SnapshotInBucket.select(connection, resolveName(context, connection, argument).key());
   }
 
-  private static SelectedSnapshot findInFolder(
+  private static SelectedSnapshot selectFromHistory(
       CommandContext context,
-      ExternalHistory folder,
+      ExternalHistory history,
       String argument,
       OnUnreadableMatch onUnreadableMatch)
       throws IOException, InterruptedException {
-    Optional<Instant> until = parseCutoff(argument);
-    if (until.isEmpty()) {
-      return folder.selectAt(folder.locate(argument));
+    Optional<Instant> cutoff = parseCutoff(argument);
+    if (cutoff.isEmpty()) {
+      return history.selectAt(history.locate(argument));
     }
-    FutureTime.check(context, argument);
-    return new ExternalSnapshotSelector(context, folder).newestUpTo(until.get(), onUnreadableMatch);
+    FutureTime.rejectOrWarnIfFuture(context, argument);
+    return new ExternalSnapshotSelector(context, history)
+        .selectNewestUpTo(cutoff.get(), onUnreadableMatch);
   }
 
   /**
    * Returns whether an argument selects a snapshot by a time or as "newest", rather than by file,
    * S3 key or label.
    */
-  public static boolean isByTime(String argument) {
-    return SnapshotFile.find(argument).isEmpty() && parseCutoff(argument).isPresent();
+  public static boolean selectsByTime(String argument) {
+    return SnapshotFile.findPath(argument).isEmpty() && parseCutoff(argument).isPresent();
   }
 
   /** Returns the name of the snapshot in {@code connection} that {@code argument} selects. */
   public static SnapshotName resolveName(
       CommandContext context, CatalogConnection connection, String argument)
       throws IOException, InterruptedException {
-    Optional<Instant> until = parseCutoff(argument);
-    if (until.isEmpty()) {
+    Optional<Instant> cutoff = parseCutoff(argument);
+    if (cutoff.isEmpty()) {
       boolean isName =
           argument.contains("/") || connection.catalog().parseName(argument).isPresent();
-      return isName ? connection.parseName(argument) : withLabel(context, connection, argument);
+      return isName ? connection.parseName(argument) : resolveLabel(context, connection, argument);
     }
-    FutureTime.check(context, argument);
-    Optional<SnapshotName> newest =
-        new NewestSnapshot(connection.catalog(), context::inform).find(until.get());
-    if (newest.isEmpty()) {
+    FutureTime.rejectOrWarnIfFuture(context, argument);
+    Optional<SnapshotName> newestName =
+        new NewestSnapshot(connection.catalog(), context::inform).find(cutoff.get());
+    if (newestName.isEmpty()) {
       throw new ExplainedException(
-          explainNoMatch(context, connection, until.get())
+          explainNoMatch(context, connection, cutoff.get())
               + "\nIf snapshots were deleted, 'vault-snapshot list' shows which ones can be"
               + " undeleted.");
     }
-    OtherToolHints.warnIfCloser(context, connection, newest.get(), until.get());
-    return newest.get();
+    OtherToolHints.warnIfCloserSnapshotExists(context, connection, newestName.get(), cutoff.get());
+    return newestName.get();
   }
 
   private static String explainNoMatch(
-      CommandContext context, CatalogConnection connection, Instant until)
+      CommandContext context, CatalogConnection connection, Instant cutoff)
       throws IOException, InterruptedException {
-    List<SnapshotName> newestFirst =
+    List<SnapshotName> namesNewestFirst =
         connection.catalog().list().stream()
             .map(ListedSnapshot::name)
             .filter(name -> !name.isPreRestoreBackup())
             .toList();
-    return newestFirst.isEmpty() || until.equals(Instant.MAX)
+    return namesNewestFirst.isEmpty() || cutoff.equals(Instant.MAX)
         ? connection.noSnapshotMessage(context)
         : "No snapshot was taken at or before %s. The oldest is %s.%s"
             .formatted(
-                until.truncatedTo(ChronoUnit.SECONDS),
-                newestFirst.getLast().key(),
+                cutoff.truncatedTo(ChronoUnit.SECONDS),
+                namesNewestFirst.getLast().key(),
                 OtherToolHints.describeUnderClusterPrefix(context, connection)
                     .map("\n"::concat)
                     .orElse(""));
   }
 
-  private static SnapshotName withLabel(
+  private static SnapshotName resolveLabel(
       CommandContext context, CatalogConnection connection, String label)
       throws IOException, InterruptedException {
     List<SnapshotName> matches =
         connection.catalog().list().stream()
             .map(ListedSnapshot::name)
-            .filter(name -> name.isManual() && name.label().equals(Labels.normalise(label)))
+            .filter(name -> name.isManual() && name.label().equals(Labels.normalize(label)))
             .toList();
     if (matches.isEmpty()) {
       throw CatalogConnection.unknownSnapshotError(label);

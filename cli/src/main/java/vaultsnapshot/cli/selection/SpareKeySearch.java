@@ -21,11 +21,12 @@ import vaultsnapshot.recovery.snapshot.unseal.SpareKeySource;
 /**
  * Finds the spare keys that a command can use to decrypt a snapshot without KMS.
  *
- * @param given the spare key from {@code --spare-key}, which is used instead of the spare keys in
- *     the S3 bucket
+ * @param givenKey the spare key from {@code --spare-key}, which is used instead of the spare keys
+ *     in the S3 bucket
  */
-record SpareKeySearch(CommandContext context, Optional<SpareKey> given) implements SpareKeySource {
-  private static final String ADVICE =
+record SpareKeySearch(CommandContext context, Optional<SpareKey> givenKey)
+    implements SpareKeySource {
+  private static final String SPARE_KEY_FILE_ADVICE =
       "If you saved a file with 'vault-snapshot spare-key' while KMS still worked, add --spare-key FILE. That file and your recovery keys can decrypt the snapshot without KMS.";
 
   /**
@@ -53,56 +54,59 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> given) implemen
   }
 
   @Override
-  public Found find(SealedSnapshot snapshot) throws IOException, InterruptedException {
-    if (given.isPresent()) {
-      return new Found(List.of(given.get()), ADVICE);
+  public FoundSpareKeys find(SealedSnapshot snapshot) throws IOException, InterruptedException {
+    if (givenKey.isPresent()) {
+      return new FoundSpareKeys(List.of(givenKey.get()), SPARE_KEY_FILE_ADVICE);
     }
     if (isUnderClusterPrefix(snapshot)) {
-      return findBeside(snapshot.location());
+      return findInCatalogOf(snapshot.location());
     }
     Optional<HistoryAddress> history = context.historyOption().address();
     if (history.isPresent()) {
       return history.get().isInS3()
-          ? findIn(() -> CatalogConnection.openHistory(context, history.get()))
-          : new Found(List.of(), ADVICE);
+          ? findInBucket(() -> CatalogConnection.openHistory(context, history.get()))
+          : new FoundSpareKeys(List.of(), SPARE_KEY_FILE_ADVICE);
     }
     if (context.environment().text("SNAPSHOT_BUCKET").isPresent()) {
-      return findBeside(SnapshotSelector.NEWEST);
+      return findInCatalogOf(SnapshotSelector.NEWEST);
     }
-    return new Found(List.of(), ADVICE);
+    return new FoundSpareKeys(List.of(), SPARE_KEY_FILE_ADVICE);
   }
 
-  private Found findBeside(String snapshot) throws IOException, InterruptedException {
-    return findIn(() -> CatalogConnection.openFor(context, snapshot));
+  private FoundSpareKeys findInCatalogOf(String snapshot) throws IOException, InterruptedException {
+    return findInBucket(() -> CatalogConnection.openFor(context, snapshot));
   }
 
-  private Found findIn(Task<CatalogConnection> connection)
+  private FoundSpareKeys findInBucket(Task<CatalogConnection> connectTask)
       throws IOException, InterruptedException {
-    try (CatalogConnection store = connection.run()) {
-      SpareKeyStore folder = new SpareKeyStore(store.catalog().bucket());
-      String location = store.settings().location(folder.prefix());
-      return new Found(
-          readAll(folder), "There is no spare key in %s. %s".formatted(location, ADVICE));
+    try (CatalogConnection catalogConnection = connectTask.run()) {
+      SpareKeyStore keyStore = new SpareKeyStore(catalogConnection.catalog().bucket());
+      String location = catalogConnection.settings().s3Url(keyStore.prefix());
+      return new FoundSpareKeys(
+          readAll(keyStore),
+          "There is no spare key in %s. %s".formatted(location, SPARE_KEY_FILE_ADVICE));
     } catch (ExplainedException unreadable) {
-      return new Found(
+      return new FoundSpareKeys(
           List.of(),
-          ADVICE + " Searching the bucket for spare keys failed: " + unreadable.getMessage());
+          SPARE_KEY_FILE_ADVICE
+              + " Searching the bucket for spare keys failed: "
+              + unreadable.getMessage());
     }
   }
 
-  private List<SpareKey> readAll(SpareKeyStore folder) throws IOException, InterruptedException {
-    List<SpareKey> all = new ArrayList<>();
-    for (String key : folder.list()) {
+  private List<SpareKey> readAll(SpareKeyStore keyStore) throws IOException, InterruptedException {
+    List<SpareKey> spareKeys = new ArrayList<>();
+    for (String key : keyStore.list()) {
       try {
-        Optional<String> text = folder.readText(key);
+        Optional<String> text = keyStore.readText(key);
         if (text.isPresent()) {
-          all.add(SpareKey.fromJson(key, text.get()));
+          spareKeys.add(SpareKey.fromJson(key, text.get()));
         }
       } catch (ExplainedException unusable) {
         context.inform("Skipping a spare key. " + unusable.getMessage());
       }
     }
-    return all;
+    return spareKeys;
   }
 
   private static boolean isUnderClusterPrefix(SealedSnapshot snapshot) {

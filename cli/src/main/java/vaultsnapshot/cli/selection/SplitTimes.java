@@ -22,18 +22,21 @@ public final class SplitTimes {
   private SplitTimes() {}
 
   /** Returns the message that refuses a line with a split time. */
-  public static Optional<String> find(TypedLine line, CommandContext context) {
-    OptionalInt half = findSecondHalf(line);
-    if (half.isEmpty()) {
+  public static Optional<String> findRefusalMessage(TypedLine line, CommandContext context) {
+    OptionalInt secondHalfIndex = findSecondHalf(line);
+    if (secondHalfIndex.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
         "The space before %s splits a time into two arguments. Type it as one word.%s"
-            .formatted(line.quote(half.getAsInt()), join(line).suggestAsMeant(context)));
+            .formatted(
+                line.quotedWord(secondHalfIndex.getAsInt()),
+                joinAll(line).probablyMeantAdvice(context)));
   }
 
-  public static void refuse(TypedLine line, CommandContext context) throws InvalidInputException {
-    Optional<String> message = find(line, context);
+  public static void requireNoSplitTime(TypedLine line, CommandContext context)
+      throws InvalidInputException {
+    Optional<String> message = findRefusalMessage(line, context);
     if (message.isPresent()) {
       throw new InvalidInputException(message.get());
     }
@@ -51,13 +54,13 @@ public final class SplitTimes {
   }
 
   /** Returns the line with each time in one word. */
-  public static TypedLine join(TypedLine line) {
-    OptionalInt half = findSecondHalf(line);
-    if (half.isEmpty()) {
+  public static TypedLine joinAll(TypedLine line) {
+    OptionalInt secondHalfIndex = findSecondHalf(line);
+    if (secondHalfIndex.isEmpty()) {
       return line;
     }
-    int index = half.getAsInt();
-    return join(line.replace(index - 1, index, joinAt(line, index).orElseThrow()));
+    int index = secondHalfIndex.getAsInt();
+    return joinAll(line.replace(index - 1, index, joinAt(line, index).orElseThrow()));
   }
 
   /** Returns whether a word is an offset such as +01:00, or a zone such as Europe/Berlin. */
@@ -67,27 +70,31 @@ public final class SplitTimes {
 
   /** Returns a word joined with the one before it, if the two are one time. */
   private static Optional<String> joinAt(TypedLine line, int index) {
-    String before = line.wordBefore(index);
+    String previousWord = line.wordBefore(index);
     // The first half can be attached to its option: --snapshot=2026-11-22.
-    String option = before.startsWith("--") ? before.substring(0, before.indexOf('=') + 1) : "";
-    return join(before.substring(option.length()), line.word(index)).map(option::concat);
+    String optionPrefix =
+        previousWord.startsWith("--")
+            ? previousWord.substring(0, previousWord.indexOf('=') + 1)
+            : "";
+    return joinHalves(previousWord.substring(optionPrefix.length()), line.word(index))
+        .map(optionPrefix::concat);
   }
 
-  private static Optional<String> join(String first, String second) {
-    if (TimeConverter.isDate(first)) {
-      return Optional.of(TimeConverter.onDay(first, second))
-          .filter(time -> TIME_OF_DAY.matcher(second).matches())
+  private static Optional<String> joinHalves(String firstHalf, String secondHalf) {
+    if (TimeConverter.isDate(firstHalf)) {
+      return Optional.of(TimeConverter.joinDateAndTime(firstHalf, secondHalf))
+          .filter(time -> TIME_OF_DAY.matcher(secondHalf).matches())
           .filter(time -> TimeConverter.parseDateTime(time).isPresent());
     }
-    boolean isUtc = second.matches("Z|UTC|GMT");
-    if (TimeConverter.isBareTime(first)) {
-      return Optional.of(first + "Z").filter(time -> isUtc && TimeConverter.isBareTime(time));
+    boolean isUtc = secondHalf.matches("Z|UTC|GMT");
+    if (TimeConverter.isBareTime(firstHalf)) {
+      return Optional.of(firstHalf + "Z").filter(time -> isUtc && TimeConverter.isBareTime(time));
     }
-    if (!TimeConverter.lacksZone(first)) {
+    if (!TimeConverter.lacksZone(firstHalf)) {
       return Optional.empty();
     }
-    return (isUtc ? Optional.of("Z") : offsetOf(second, first))
-        .map(first::concat)
+    return (isUtc ? Optional.of("Z") : offsetOf(secondHalf, firstHalf))
+        .map(firstHalf::concat)
         .filter(time -> TimeConverter.parseDateTime(time).isPresent());
   }
 

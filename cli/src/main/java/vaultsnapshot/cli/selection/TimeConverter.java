@@ -20,17 +20,17 @@ import picocli.CommandLine.TypeConversionException;
  */
 public record TimeConverter(InstantSource clock) implements ITypeConverter<Instant> {
   /** The accepted formats, for option help. */
-  public static final String FORMS =
+  public static final String FORMATS_HELP =
       "30m, 12h, 90d, 2w, or a UTC date or time such as 09:13 (today), 2026-11-22 or 2026-11-22T02:00Z.";
 
   /** Matches an age such as {@code 2h}. As in Vault's durations, m means minutes. */
-  private static final Pattern AGO = Pattern.compile("(\\d{1,6})([mhdw])");
+  private static final Pattern AGE = Pattern.compile("(\\d{1,6})([mhdw])");
 
-  private static final Pattern TODAY =
+  private static final Pattern BARE_TIME =
       Pattern.compile("\\d?\\d:\\d\\d(:\\d\\d(\\.\\d+)?)?(Z| UTC)?");
 
   /** Matches the time in a snapshot's name, such as {@code 20261122T020000Z}. */
-  private static final Pattern STAMP =
+  private static final Pattern NAME_TIMESTAMP =
       Pattern.compile("(\\d{4})(\\d\\d)(\\d\\dT\\d\\d)(\\d\\d)(\\d\\dZ)");
 
   private static final int DATE_LENGTH = "2026-11-22".length();
@@ -38,7 +38,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
   /**
    * The ISO 8601 format for a date with a time. Seconds are optional, and the default zone is UTC.
    */
-  private static final DateTimeFormatter TIME =
+  private static final DateTimeFormatter DATE_TIME_FORMAT =
       DateTimeFormatter.ISO_DATE_TIME.withZone(ZoneOffset.UTC);
 
   /**
@@ -47,7 +47,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
    */
   public static Optional<Instant> parseUpperBound(String text) {
     try {
-      Instant time = absolute(text);
+      Instant time = parseAbsolute(text);
       return Optional.of(
           text.length() == DATE_LENGTH ? time.plus(Duration.ofDays(1)).minusSeconds(1) : time);
     } catch (TypeConversionException notATime) {
@@ -73,12 +73,12 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
   }
 
   static boolean isRelative(String text) {
-    return AGO.matcher(text).matches() || isBareTime(text);
+    return AGE.matcher(text).matches() || isBareTime(text);
   }
 
   /** Returns whether a text is a time without a date, such as {@code 09:30}. */
   public static boolean isBareTime(String text) {
-    return TODAY.matcher(text).matches();
+    return BARE_TIME.matcher(text).matches();
   }
 
   /** Returns whether a text is a date without a time. */
@@ -87,53 +87,53 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
   }
 
   /** Puts a date before a bare time, and pads an hour of one digit. */
-  static String onDay(String date, String time) {
+  static String joinDateAndTime(String date, String time) {
     return date + (time.indexOf(':') == 1 ? "T0" : "T") + time;
   }
 
   /** Parses a valid date with a time, and keeps its offset. */
-  static OffsetDateTime withTypedOffset(String text) {
+  static OffsetDateTime parseKeepingOffset(String text) {
     return lacksZone(text)
-        ? absolute(text).atOffset(ZoneOffset.UTC)
+        ? parseAbsolute(text).atOffset(ZoneOffset.UTC)
         : OffsetDateTime.parse(toIso(text), DateTimeFormatter.ISO_DATE_TIME);
   }
 
   @Override
   public Instant convert(String text) {
     if (isBareTime(text)) {
-      return today(text);
+      return parseAsToday(text);
     }
     Optional<Duration> age = parseAge(text);
     if (age.isEmpty()) {
       // Accept a stamp only here: an argument that selects a snapshot takes it as an exact name.
-      return absolute(STAMP.matcher(text).replaceFirst("$1-$2-$3:$4:$5"));
+      return parseAbsolute(NAME_TIMESTAMP.matcher(text).replaceFirst("$1-$2-$3:$4:$5"));
     }
     return clock.instant().truncatedTo(ChronoUnit.SECONDS).minus(age.get());
   }
 
   /** Parses an age such as {@code 2h}. Returns nothing for any other text. */
   public static Optional<Duration> parseAge(String text) {
-    Matcher ago = AGO.matcher(text);
-    if (!ago.matches()) {
+    Matcher ageMatcher = AGE.matcher(text);
+    if (!ageMatcher.matches()) {
       return Optional.empty();
     }
     Duration unit =
-        switch (ago.group(2)) {
+        switch (ageMatcher.group(2)) {
           case "m" -> Duration.ofMinutes(1);
           case "h" -> Duration.ofHours(1);
           case "d" -> Duration.ofDays(1);
           default -> Duration.ofDays(7);
         };
-    return Optional.of(unit.multipliedBy(Long.parseLong(ago.group(1))));
+    return Optional.of(unit.multipliedBy(Long.parseLong(ageMatcher.group(1))));
   }
 
   /**
    * Parses a time of day as today in UTC. A future time is rejected, because the user could have
    * meant either yesterday or another time zone.
    */
-  private Instant today(String text) {
+  private Instant parseAsToday(String text) {
     OffsetDateTime now = clock.instant().atOffset(ZoneOffset.UTC);
-    Instant time = absolute(onDay(now.toLocalDate().toString(), text));
+    Instant time = parseAbsolute(joinDateAndTime(now.toLocalDate().toString(), text));
     if (time.isAfter(now.toInstant())) {
       throw new TypeConversionException(
           "%s is in the future: a time without a date means today in UTC, and it is %s now. Add the date, and the offset for a local time."
@@ -149,13 +149,13 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
         .replace(' ', 'T');
   }
 
-  private static Instant absolute(String text) {
+  private static Instant parseAbsolute(String text) {
     try {
       return text.length() == DATE_LENGTH
           ? LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant()
-          : Instant.from(TIME.parse(toIso(text)));
+          : Instant.from(DATE_TIME_FORMAT.parse(toIso(text)));
     } catch (DateTimeException notATime) {
-      throw new TypeConversionException("Use " + FORMS);
+      throw new TypeConversionException("Use " + FORMATS_HELP);
     }
   }
 }

@@ -16,20 +16,21 @@ record AccountDialog(CommandContext context, DeployTarget target) {
     return target.accountId().orElse("unknown (sts:GetCallerIdentity failed)");
   }
 
-  void addInheritedSettings(TextTable plan) {
-    target.inherited().ifPresent(settings -> addRows(plan, settings));
+  void addInheritedSettings(TextTable table) {
+    target.inheritedSettings().ifPresent(settings -> addInheritedRows(table, settings));
   }
 
-  private static void addRows(TextTable plan, InheritedSettings settings) {
-    String from = " from [" + settings.source().environmentName() + "]";
+  private static void addInheritedRows(TextTable table, InheritedSettings settings) {
+    String sourceSuffix = " from [" + settings.source().environmentName() + "]";
     settings
-        .copied()
-        .forEach(
-            (name, value) -> plan.row("copy", name + "=" + value.replaceAll("\\s+", " ") + from));
+        .copiedValues()
+        .forEach((name, value) ->
+            table.addRow("copy", name + "=" + value.replaceAll("\\s+", " ") + sourceSuffix));
     settings
-        .skipped()
+        .skippedNames()
         .forEach((reason, names) ->
-            plan.row("skip", String.join(", ", names) + from + ": " + describe(reason)));
+            table.addRow(
+                "skip", String.join(", ", names) + sourceSuffix + ": " + describe(reason)));
   }
 
   private static String describe(InheritedSettings.Reason reason) {
@@ -44,36 +45,41 @@ record AccountDialog(CommandContext context, DeployTarget target) {
    * Warns of an unexpected AWS account or profile, and returns whether to continue. Scripts aren't
    * prompted, because that would consume the answer meant for another question.
    */
-  boolean confirmAccount(String cluster, boolean dryRun) throws IOException, InterruptedException {
-    if (target.mismatch().isEmpty() && target.overriddenProfile().isEmpty()) {
+  boolean confirmAccountIfUnexpected(String cluster, boolean dryRun)
+      throws IOException, InterruptedException {
+    if (target.accountMismatch().isEmpty() && target.overriddenProfile().isEmpty()) {
       return true;
     }
-    target.mismatch().ifPresent(this::warnAboutAccount);
+    target.accountMismatch().ifPresent(this::warnAboutAccount);
     target.overriddenProfile().ifPresent(this::warnAboutProfile);
     return dryRun
         || !context.isInteractive()
-        || context.confirms(
+        || context.askYesOrNo(
             "Set up the backups of %s in your current AWS account?".formatted(cluster));
   }
 
-  private void warnAboutProfile(String saved) {
+  private void warnAboutProfile(String savedProfile) {
     context.warn(
         "Warning: You passed --profile %3$s, but [%1$s] in %4$s has the AWS profile %2$s. Later commands will use %2$s, and won't find the Secrets Manager secret if that is a different account. Run setup with --profile %2$s, or change the profile in the file."
             .formatted(
                 target.environment().environmentName(),
-                Printable.shellWord(saved),
+                Printable.shellWord(savedProfile),
                 Printable.shellWord(target.account().profile().orElseThrow()),
                 target.environment().file()));
   }
 
-  private void warnAboutAccount(DeployTarget.Mismatch other) {
+  private void warnAboutAccount(DeployTarget.AccountMismatch mismatch) {
     context.warn(
         "Warning: The SAM environment [%s] uses AWS account %s, but your current account is %s. This cluster's Vault credentials will be stored in your current account. To use the account of [%s], run setup with --profile %s"
             .formatted(
-                other.existing().environmentName(),
-                other.accountId(),
+                mismatch.environment().environmentName(),
+                mismatch.accountId(),
                 accountId(),
-                other.existing().environmentName(),
-                other.existing().setting("profile").map(Printable::shellWord).orElse("NAME")));
+                mismatch.environment().environmentName(),
+                mismatch
+                    .environment()
+                    .setting("profile")
+                    .map(Printable::shellWord)
+                    .orElse("NAME")));
   }
 }

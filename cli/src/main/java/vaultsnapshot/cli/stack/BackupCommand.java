@@ -45,12 +45,12 @@ public final class BackupCommand implements Callable<Integer> {
     context.inform(
         "Backing up %s with the stack %s in %s."
             .formatted(stack.cluster(), stack.name(), stack.account().region()));
-    BackupInvoker backup =
-        new BackupInvoker(stack, StackOptions.suggest("list", stack), context::inform);
-    Receipt receipt = backup.take(label);
+    BackupInvoker invoker =
+        new BackupInvoker(stack, StackOptions.suggestedCommand("list", stack), context::inform);
+    Receipt receipt = invoker.takeBackup(label);
     options.print(context, receipt, /* prefix= */ "");
-    if (backup.needsFirstAudit(receipt, context.clock().instant())) {
-      audit(backup);
+    if (invoker.needsFirstAudit(receipt, context.clock().instant())) {
+      runFirstAudit(invoker);
     }
     return ExitCode.SUCCESS;
   }
@@ -65,11 +65,11 @@ public final class BackupCommand implements Callable<Integer> {
    * Runs a new stack's first backup audit. A failed audit doesn't change the exit code, because a
    * script would then repeat a backup that has succeeded.
    */
-  private void audit(BackupInvoker backup) {
+  private void runFirstAudit(BackupInvoker invoker) {
     context.inform(
         "The stack is new. Checking the newest snapshot's age and running the first backup audit, which verifies the stored snapshots.");
     try {
-      List<String> problems = backup.audit();
+      List<String> problems = invoker.runAudit();
       problems.forEach(problem -> context.inform("The backup audit found a problem: " + problem));
       if (problems.isEmpty()) {
         context.inform(

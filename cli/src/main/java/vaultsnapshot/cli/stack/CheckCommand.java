@@ -51,21 +51,21 @@ public final class CheckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    StackOptions.ChosenStack choice = stackOptions.find(context);
-    BackupStack stack = choice.stack();
+    StackOptions.ChosenStack chosenStack = stackOptions.find(context);
+    BackupStack stack = chosenStack.stack();
     context.inform(
         "Checking the stack %s in %s. This can take two minutes."
             .formatted(stack.name(), stack.account().region()));
     Report report =
-        new StackCheck(stack, choice.environment(), StatusCommand.pathStyle(context))
+        new StackCheck(stack, chosenStack.environment(), StatusCommand.usesS3PathStyle(context))
             .run(context::inform);
-    ClusterStatus status = StatusCommand.read(context, stack).with(report.version());
-    boolean passed = report.allIsWell() && !status.hasFailed();
+    ClusterStatus status = StatusCommand.readStatus(context, stack).withVersion(report.version());
+    boolean passed = report.hasNoProblems() && !status.hasFailed();
     if (json) {
       context.printData(toJson(report, status, passed));
     } else {
       print(report, status, passed);
-      context.print(variables(stack));
+      context.print(runbookAdvice(stack));
     }
     return passed ? ExitCode.SUCCESS : ExitCode.PROBLEM_FOUND;
   }
@@ -73,14 +73,14 @@ public final class CheckCommand implements Callable<Integer> {
   private static String toJson(Report report, ClusterStatus status, boolean passed) {
     List<JsonObject> checks =
         report.findings().stream()
-            .map(one ->
+            .map(stackFinding ->
                 Json.of(
                     "check",
-                    one.check(),
+                    stackFinding.check(),
                     "result",
-                    RecordJson.jsonName(one.result()),
+                    RecordJson.jsonName(stackFinding.result()),
                     "finding",
-                    one.text()))
+                    stackFinding.text()))
             .toList();
     return RecordJson.format(
             Json.of("passed", passed, "checks", checks, "status", StatusTexts.json(status)))
@@ -88,19 +88,20 @@ public final class CheckCommand implements Callable<Integer> {
   }
 
   private void print(Report report, ClusterStatus status, boolean passed) {
-    context.print(describe(report) + "\n");
-    context.printData(StatusTexts.table(List.of(status), context.clock().instant()) + "\n");
-    ClusterStatus rest = status.withoutStackChecks();
-    for (HealthProblem problem : rest.problems()) {
+    context.print(findingsTable(report) + "\n");
+    context.printData(StatusTexts.formatTable(List.of(status), context.clock().instant()) + "\n");
+    ClusterStatus remainingStatus = status.withoutDeliveryFindings();
+    for (HealthProblem problem : remainingStatus.problems()) {
       String result = problem.severity() == HealthProblem.Severity.FAILED ? "failed" : "note";
       context.print(result + ": " + Printable.escapeLine(problem.message()));
     }
-    StatusTexts.errors(status).forEach(error -> context.print("log: " + error));
-    rest.notes().forEach(note -> context.print("note: " + Printable.escapeLine(note)));
+    StatusTexts.errorLines(status).forEach(error -> context.print("log: " + error));
+    remainingStatus.notes().forEach(note -> context.print("note: " + Printable.escapeLine(note)));
     boolean hasNotes =
         !status.isHealthy()
             || !status.notes().isEmpty()
-            || report.findings().stream().anyMatch(one -> one.result() == Result.NOTE);
+            || report.findings().stream()
+                .anyMatch(stackFinding -> stackFinding.result() == Result.NOTE);
     if (!passed) {
       context.printFailure("Fix the problems above, and run this command again.");
     } else {
@@ -108,27 +109,27 @@ public final class CheckCommand implements Callable<Integer> {
     }
   }
 
-  private static String describe(Report report) {
+  private static String findingsTable(Report report) {
     TextTable table = new TextTable();
-    int others = 0;
+    int otherPassedCount = 0;
     for (StackFinding finding : report.findings()) {
       if (finding.result() == Result.PASSED
           && !finding.check().equals(StackCheck.ALARM_MAIL_CHECK)) {
-        others++;
+        otherPassedCount++;
       } else {
-        table.row(
-            DisplayNames.of(RecordJson.jsonName(finding.result())),
-            DisplayNames.of(finding.check()),
+        table.addRow(
+            DisplayNames.forJsonValue(RecordJson.jsonName(finding.result())),
+            DisplayNames.forJsonValue(finding.check()),
             finding.text());
       }
     }
-    if (others > 0) {
-      table.row("passed", Amounts.count(others, "other check"));
+    if (otherPassedCount > 0) {
+      table.addRow("passed", Amounts.count(otherPassedCount, "other check"));
     }
     return table.text();
   }
 
-  private static String variables(BackupStack stack) {
+  private static String runbookAdvice(BackupStack stack) {
     AwsAccount account = stack.account();
     return "\nSave this line in your runbook. It lets the CLI find the bucket even if the CloudFormation stack is unavailable:\n  export %sAWS_REGION=%s SNAPSHOT_BUCKET=%s CLUSTER_NAME=%s"
         .formatted(

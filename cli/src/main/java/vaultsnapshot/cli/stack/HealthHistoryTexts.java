@@ -31,14 +31,14 @@ final class HealthHistoryTexts {
   private static final String DAY_NUMBERS = "1   5    10   15   20   25   30";
   private static final String LEGEND =
       "o good   X overdue or failed   ? no data   . no restore test";
-  private static final String ROW = "%-9s%-15s%s";
+  private static final String ROW_FORMAT = "%-9s%-15s%s";
 
-  private static final DateTimeFormatter TIME =
+  private static final DateTimeFormatter TIME_FORMAT =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm").withZone(ZoneOffset.UTC);
 
   private HealthHistoryTexts() {}
 
-  static String calendars(List<HealthHistory> histories) {
+  static String formatCalendars(List<HealthHistory> histories) {
     List<String> parts = new ArrayList<>();
     for (HealthHistory history : histories) {
       parts.add(
@@ -48,48 +48,53 @@ final class HealthHistoryTexts {
                   history.days().getFirst().date(),
                   history.days().getLast().date(),
                   history.maxAgeHours()));
-      parts.add(ROW.formatted("", "", DAY_NUMBERS) + "\n" + months(history.days()));
+      parts.add(ROW_FORMAT.formatted("", "", DAY_NUMBERS) + "\n" + formatMonths(history.days()));
       parts.add(LEGEND);
       parts.add(
-          summary("Audits", history, Day::audits)
+          formatSummary("Audits", history, Day::audits)
               + "\n"
-              + summary("Restore tests", history, Day::restoreTests));
-      parts.add(gaps(history));
+              + formatSummary("Restore tests", history, Day::restoreTests));
+      parts.add(formatGaps(history));
     }
     return String.join("\n\n", parts);
   }
 
-  private static String months(List<Day> days) {
+  private static String formatMonths(List<Day> days) {
     Map<YearMonth, List<Day>> months = new TreeMap<>();
     for (Day day : days) {
       months.computeIfAbsent(YearMonth.from(day.date()), _ -> new ArrayList<>()).add(day);
     }
     List<String> blocks = new ArrayList<>();
-    months.forEach((month, its) ->
+    months.forEach((month, daysOfMonth) ->
         blocks.add(
             String.join(
                 "\n",
-                ROW.formatted(month, "backups", signs(its, Day::backups, '?')),
-                ROW.formatted("", "audits", signs(its, Day::audits, '?')),
-                ROW.formatted("", "restore tests", signs(its, Day::restoreTests, '.')))));
+                ROW_FORMAT.formatted(
+                    month, "backups", formatDaySymbols(daysOfMonth, Day::backups, '?')),
+                ROW_FORMAT.formatted("", "audits", formatDaySymbols(daysOfMonth, Day::audits, '?')),
+                ROW_FORMAT.formatted(
+                    "", "restore tests", formatDaySymbols(daysOfMonth, Day::restoreTests, '.')))));
     return String.join("\n\n", blocks);
   }
 
-  private static String signs(List<Day> days, Function<Day, Result> row, char noData) {
-    StringBuilder signs = new StringBuilder(" ".repeat(days.getFirst().date().getDayOfMonth() - 1));
+  private static String formatDaySymbols(
+      List<Day> days, Function<Day, Result> resultOfDay, char noDataSymbol) {
+    StringBuilder symbols =
+        new StringBuilder(" ".repeat(days.getFirst().date().getDayOfMonth() - 1));
     for (Day day : days) {
-      signs.append(
-          switch (row.apply(day)) {
+      symbols.append(
+          switch (resultOfDay.apply(day)) {
             case GOOD -> 'o';
             case FAILED -> 'X';
-            case NO_DATA -> noData;
+            case NO_DATA -> noDataSymbol;
           });
     }
-    return signs.toString();
+    return symbols.toString();
   }
 
-  private static String summary(String title, HealthHistory history, Function<Day, Result> row) {
-    List<Result> results = history.days().stream().map(row).toList();
+  private static String formatSummary(
+      String title, HealthHistory history, Function<Day, Result> resultOfDay) {
+    List<Result> results = history.days().stream().map(resultOfDay).toList();
     return "%s passed on %d of %s, and failed on %d.%s"
         .formatted(
             title,
@@ -99,22 +104,23 @@ final class HealthHistoryTexts {
             results.contains(Result.NO_DATA) ? " The other days have no result." : "");
   }
 
-  private static String gaps(HealthHistory history) {
+  private static String formatGaps(HealthHistory history) {
     if (history.gaps().isEmpty()) {
       return history.hasNoGaps() ? "The backups have no gaps." : "There is no data yet.";
     }
-    TextTable table = new TextTable().row("GAP", "START (APPROX.)", "END (APPROX.)", "LENGTH");
+    TextTable table = new TextTable().addRow("GAP", "START (APPROX.)", "END (APPROX.)", "LENGTH");
     for (Gap gap : history.gaps()) {
-      table.row(
+      table.addRow(
           RecordJson.jsonName(gap.kind()).replace('-', ' '),
-          TIME.format(gap.from()),
-          TIME.format(gap.to()),
+          TIME_FORMAT.format(gap.from()),
+          TIME_FORMAT.format(gap.to()),
           Math.ceilDiv(Duration.between(gap.from(), gap.to()).toMinutes(), 60) + " h");
     }
     return table.text();
   }
 
-  static String json(List<HealthHistory> histories, List<ClusterStatus> unknown, boolean noGaps) {
+  static String json(
+      List<HealthHistory> histories, List<ClusterStatus> unknownClusters, boolean hasNoGaps) {
     List<JsonObject> clusters = new ArrayList<>();
     for (HealthHistory history : histories) {
       clusters.add(
@@ -125,14 +131,14 @@ final class HealthHistoryTexts {
               "gaps", history.gaps().stream().map(RecordJson::toObject).toList(),
               "days", history.days().stream().map(HealthHistoryTexts::json).toList()));
     }
-    for (ClusterStatus status : unknown) {
+    for (ClusterStatus status : unknownClusters) {
       clusters.add(
           Json.of(
               "cluster", status.cluster(),
               "noGaps", false,
               "problems", status.problems().stream().map(RecordJson::toObject).toList()));
     }
-    return RecordJson.format(Json.of("noGaps", noGaps, "clusters", clusters)).strip();
+    return RecordJson.format(Json.of("noGaps", hasNoGaps, "clusters", clusters)).strip();
   }
 
   private static JsonObject json(Day day) {

@@ -26,13 +26,13 @@ final class SamOptions {
       description = "Use this file instead of samconfig.toml.")
   Path file = DEFAULT_FILE;
 
-  boolean hasDefaultFile() {
+  boolean usesDefaultFile() {
     return file.equals(DEFAULT_FILE);
   }
 
   /** Returns the file from {@code --config-file}, or else the default samconfig.toml. */
-  Path locate(CommandContext context) throws InvalidInputException {
-    return hasDefaultFile()
+  Path configFile(CommandContext context) throws InvalidInputException {
+    return usesDefaultFile()
         ? context
             .clusterChoice()
             .samConfig()
@@ -49,7 +49,7 @@ final class SamOptions {
             ? ""
             : " --config-file "
                 + Printable.shellWord(environment.file().toAbsolutePath().toString()))
-        + (environment.environmentName().equals(SamEnvironment.DEFAULT)
+        + (environment.environmentName().equals(SamEnvironment.DEFAULT_NAME)
             ? ""
             : " --config-env " + Printable.shellWord(environment.environmentName()))
         + context.aws().optionsToSuggest();

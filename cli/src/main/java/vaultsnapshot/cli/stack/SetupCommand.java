@@ -30,7 +30,7 @@ import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.stack.samconfig.SamEnvironment;
-import vaultsnapshot.stack.setup.Network;
+import vaultsnapshot.stack.setup.NetworkKind;
 import vaultsnapshot.stack.setup.Setup;
 import vaultsnapshot.stack.setup.SetupPlan;
 import vaultsnapshot.stack.setup.SetupPlan.Part;
@@ -95,43 +95,45 @@ public final class SetupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Map<String, String> parameters = parameters();
+    Map<String, String> parameters = parseTemplateParameters();
     try (VaultClient vault = ClusterLogin.connectWithRetries(context)) {
       VaultSettings settings = VaultVariables.settings(context.environment());
       Setup setup = new Setup(ClusterLogin.logIn(context, vault), settings, context.aws());
       SetupRequest request =
-          new SetupRequest(cluster, role, sam.locate(context), sam.environment, parameters);
+          new SetupRequest(cluster, role, sam.configFile(context), sam.environment, parameters);
       // Warn before planning, which fails if the environment's Region is down.
-      warnAboutRegion(request.readConfig());
+      warnIfRegionDiffers(request.readEnvironment());
       SetupPlan plan = setup.plan(request);
-      AccountDialog account = new AccountDialog(context, plan.target());
-      context.print(describe(plan, account, settings));
-      if (plan.choosesAccount() && !account.confirmAccount(cluster, dryRun)) {
+      AccountDialog accountDialog = new AccountDialog(context, plan.target());
+      context.print(describePlan(plan, accountDialog, settings));
+      if (plan.tiesClusterToAccount()
+          && !accountDialog.confirmAccountIfUnexpected(cluster, dryRun)) {
         context.print("Nothing was changed.");
         return ExitCode.FAILED;
       }
       if (!dryRun
           && !plan.optionalNodeAddresses().isEmpty()
-          && yes.confirmsOptional(
+          && yes.askOptionalQuestion(
               context,
               "Add the node addresses of %s to the stack parameter VaultAddr? Answer no if Lambda can only reach a load balancer."
                   .formatted(cluster))) {
-        plan = plan.withNodes();
+        plan = plan.withNodeAddresses();
       }
       plan = askAboutHeaders(plan, settings.headers());
-      warn(plan, settings);
+      printPlanWarnings(plan, settings);
       if (plan.changesNothing()) {
         context.print(
-            plan.unverifiedServer().isPresent()
+            plan.unverifiedAddress().isPresent()
                 ? "Nothing was changed, because setup never replaces a secret."
                 : "Setup found nothing to create or update. Nothing was changed.");
       } else if (dryRun) {
-        context.print(CommandContext.DRY_RUN);
+        context.print(CommandContext.DRY_RUN_MESSAGE);
         return ExitCode.SUCCESS;
-      } else if (yes.confirms(context, summary(plan, settings) + "\nApply these changes?")) {
+      } else if (yes.askFinalConfirmation(
+          context, shortSummary(plan, settings) + "\nApply these changes?")) {
         String arn = setup.apply(plan);
         context.print(
-            (plan.missing().contains(Part.SECRET)
+            (plan.missingParts().contains(Part.SECRET)
                     ? "The new Vault credentials work. They are stored in "
                     : "Done. The Vault credentials are stored in ")
                 + arn);
@@ -141,11 +143,12 @@ public final class SetupCommand implements Callable<Integer> {
       }
       String options = SamOptions.optionsToSuggest(context, plan.environment());
       // The release archive includes the built function, so it needs no 'sam build'.
-      String build = Files.exists(sam.file.resolveSibling("function.zip")) ? "" : "  sam build\n";
+      String buildCommandLine =
+          Files.exists(sam.file.resolveSibling("function.zip")) ? "" : "  sam build\n";
       context.print(
           "\nNext:\n%s  sam deploy%s%s%s"
               .formatted(
-                  build,
+                  buildCommandLine,
                   options,
                   CommandRenderer.plain().line("check") + options,
                   CommandRenderer.plain().line("backup") + backupOptions(plan.environment())));
@@ -162,15 +165,15 @@ public final class SetupCommand implements Callable<Integer> {
     if (headers.isEmpty() || plan.hasHeaders()) {
       return plan;
     }
-    if (plan.missing().contains(Part.SECRET)) {
+    if (plan.missingParts().contains(Part.SECRET)) {
       context.print(
           "VAULT_HEADERS adds these HTTP headers to your Vault requests: "
-              + String.join(", ", headers.byName().keySet()));
+              + String.join(", ", headers.valuesByName().keySet()));
       if (dryRun) {
         context.print(
             "Without --dry-run, the command asks whether to copy these headers into the Secrets Manager secret.");
         return plan;
-      } else if (context.confirms(
+      } else if (context.askYesOrNo(
           "Copy these headers into the Secrets Manager secret of %s? Answer no if they contain a personal token, because backups stop when that token expires."
               .formatted(cluster))) {
         return plan.withHeaders();
@@ -188,13 +191,13 @@ public final class SetupCommand implements Callable<Integer> {
    */
   private String backupOptions(SamEnvironment environment) {
     String options = SamOptions.optionsToSuggest(context, environment);
-    return environment.environmentName().equals(SamEnvironment.DEFAULT)
+    return environment.environmentName().equals(SamEnvironment.DEFAULT_NAME)
         ? options + " --cluster " + cluster
         : options;
   }
 
   /** Validates the options, and returns the CloudFormation template parameters that they set. */
-  private Map<String, String> parameters() throws InvalidInputException {
+  private Map<String, String> parseTemplateParameters() throws InvalidInputException {
     InputProblems problems = new InputProblems();
     if (!StorageSettings.isValidClusterName(cluster) || SecretsInArguments.hasSecret(cluster)) {
       problems.add(
@@ -227,12 +230,12 @@ public final class SetupCommand implements Callable<Integer> {
     return parameters;
   }
 
-  private String describe(SetupPlan plan, AccountDialog account, VaultSettings vault)
+  private String describePlan(SetupPlan plan, AccountDialog accountDialog, VaultSettings vault)
       throws InvalidInputException {
     TextTable table = new TextTable();
     for (Part part : Part.values()) {
-      table.row(
-          plan.missing().contains(part) ? "create" : "keep",
+      table.addRow(
+          plan.missingParts().contains(part) ? "create" : "keep",
           switch (part) {
             case POLICY -> "the policy '%s', which only allows taking snapshots".formatted(role);
             case LOGIN_METHOD -> "the auth method approle/";
@@ -250,23 +253,23 @@ public final class SetupCommand implements Callable<Integer> {
                                     .orElse(""));
           });
     }
-    if (!plan.parameters().containsKey("VaultAddr")) {
-      table.row(
+    if (!plan.changedParameters().containsKey("VaultAddr")) {
+      table.addRow(
           "keep", "VaultAddr=" + plan.environment().parameters().getOrDefault("VaultAddr", ""));
     }
-    plan.parameters().forEach((name, value) -> table.row("set", name + "=" + value));
+    plan.changedParameters().forEach((name, value) -> table.addRow("set", name + "=" + value));
     if (plan.secretArn().isEmpty()) {
-      table.row("set", "CredentialsSecretArn to the new secret");
+      table.addRow("set", "CredentialsSecretArn to the new secret");
       plan.target()
           .tags()
-          .forEach((key, value) -> table.row("tag", "the new secret with " + key + "=" + value));
+          .forEach((key, value) -> table.addRow("tag", "the new secret with " + key + "=" + value));
     }
-    account.addInheritedSettings(table);
+    accountDialog.addInheritedSettings(table);
     return "Cluster  %s at %s\nAccount  %s\nStack    %s in %s, [%s] in %s\n\n%s%s"
         .formatted(
             cluster,
-            SetupPlan.join(vault.addresses()),
-            account.accountId(),
+            SetupPlan.joinAddresses(vault.addresses()),
+            accountDialog.accountId(),
             plan.stackName(),
             plan.account().region()
                 + plan.account().profile().map(" with the AWS profile "::concat).orElse(""),
@@ -276,15 +279,15 @@ public final class SetupCommand implements Callable<Integer> {
             plan.optionalNodeAddresses().isEmpty()
                 ? ""
                 : "\nOptional: the function can also reach the nodes directly if you add their addresses to VaultAddr: "
-                    + SetupPlan.join(plan.optionalNodeAddresses()));
+                    + SetupPlan.joinAddresses(plan.optionalNodeAddresses()));
   }
 
   /** Repeats the essentials, because questions and warnings can push the plan off the screen. */
-  private String summary(SetupPlan plan, VaultSettings vault) {
-    List<String> access = new ArrayList<>();
+  private String shortSummary(SetupPlan plan, VaultSettings vault) {
+    List<String> createdItems = new ArrayList<>();
     for (Part part : Part.values()) {
-      if (plan.missing().contains(part)) {
-        access.add(
+      if (plan.missingParts().contains(part)) {
+        createdItems.add(
             switch (part) {
               case POLICY -> "sys/policies/acl/" + role;
               case LOGIN_METHOD -> "auth/approle/";
@@ -299,29 +302,32 @@ public final class SetupCommand implements Callable<Integer> {
             .formatted(
                 cluster,
                 vault.addresses().getFirst(),
-                ShortPathList.line("Creates in Vault", access));
+                ShortPathList.line("Creates in Vault", createdItems));
     return text.strip();
   }
 
-  private void warnAboutRegion(SamEnvironment environment) throws InvalidInputException {
+  private void warnIfRegionDiffers(SamEnvironment environment) throws InvalidInputException {
     // The Region in the sample's secret ARN is only a placeholder.
-    Optional<String> saved =
+    Optional<String> savedRegion =
         environment.isSetUp() ? environment.region() : environment.setting("region");
-    if (saved.isEmpty()) {
+    if (savedRegion.isEmpty()) {
       return;
     }
-    Optional<String> current = context.aws().explicitRegion(environment.setting("profile"));
-    if (current.isPresent() && !current.equals(saved)) {
+    Optional<String> currentRegion = context.aws().explicitRegion(environment.setting("profile"));
+    if (currentRegion.isPresent() && !currentRegion.equals(savedRegion)) {
       context.warn(
           "Warning: [%1$s] in %2$s is for %3$s, but your current Region is %4$s. Setup doesn't move an environment or its secret. For a new stack in %4$s, run setup with --region %4$s --config-env NEW, where NEW is an unused name."
               .formatted(
-                  environment.environmentName(), environment.file(), saved.get(), current.get()));
+                  environment.environmentName(),
+                  environment.file(),
+                  savedRegion.get(),
+                  currentRegion.get()));
     }
   }
 
-  private void warn(SetupPlan plan, VaultSettings vault) {
-    Map<Network, URI> networks = new TreeMap<>();
-    plan.addresses().forEach(address -> networks.putIfAbsent(Network.of(address), address));
+  private void printPlanWarnings(SetupPlan plan, VaultSettings vault) {
+    Map<NetworkKind, URI> networks = new TreeMap<>();
+    plan.addresses().forEach(address -> networks.putIfAbsent(NetworkKind.of(address), address));
     networks.forEach((network, address) -> {
       String advice =
           switch (network) {
@@ -345,11 +351,11 @@ public final class SetupCommand implements Callable<Integer> {
     });
     plan.addressesOfOtherEnvironments().entrySet().stream()
         .findFirst()
-        .ifPresent(other ->
+        .ifPresent(sharedAddress ->
             context.inform(
                 "Warning: %s is also the address of [%s], another environment in your SAM configuration, so two stacks would back up the same cluster. Check VAULT_ADDR and --cluster-name."
-                    .formatted(other.getKey(), other.getValue())));
-    plan.unverifiedServer()
+                    .formatted(sharedAddress.getKey(), sharedAddress.getValue())));
+    plan.unverifiedAddress()
         .ifPresent(address ->
             context.inform(
                 "Warning: The Secrets Manager secret has no ca_cert that verifies the certificate of %s. Backups fail if the function gets the same certificate. Follow \"Update the CA certificate\" in docs/setup/login.md."
@@ -357,9 +363,10 @@ public final class SetupCommand implements Callable<Integer> {
     vault
         .ignoredSettings()
         .describeSkippedCaCertificates()
-        .ifPresent(skipped ->
-            context.inform("Warning: " + skipped + ". Setup doesn't store them for the function."));
-    if (vault.clientCertificate().isPresent() && plan.missing().contains(Part.SECRET)) {
+        .ifPresent(skippedCasMessage ->
+            context.inform(
+                "Warning: " + skippedCasMessage + ". Setup doesn't store them for the function."));
+    if (vault.clientCertificate().isPresent() && plan.missingParts().contains(Part.SECRET)) {
       context.inform(
           "Warning: Your client certificate isn't copied to the Secrets Manager secret. If Vault requires one, add client_cert and client_key to the secret.");
     }

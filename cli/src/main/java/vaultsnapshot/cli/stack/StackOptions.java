@@ -36,9 +36,9 @@ final class StackOptions {
     return stackName.isPresent() || sam.environment.isPresent();
   }
 
-  private StackFinder finder(CommandContext context) throws IOException {
-    if (sam.hasDefaultFile()) {
-      return context.clusterChoice().finder(context);
+  private StackFinder createStackFinder(CommandContext context) throws IOException {
+    if (sam.usesDefaultFile()) {
+      return context.clusterChoice().createStackFinder(context);
     }
     // Read the file now to fail on a mistyped name, instead of falling back to the Region's stacks.
     SamEnvironment.read(sam.file);
@@ -50,13 +50,13 @@ final class StackOptions {
    * deploy} would use. If the user doesn't use SAM, searches the Region.
    */
   ChosenStack find(CommandContext context) throws IOException {
-    Optional<String> cluster = context.clusterChoice().option();
+    Optional<String> cluster = context.clusterChoice().clusterOption();
     if (cluster.isPresent()) {
       if (namesAStack()) {
         throw new InvalidInputException(
             "--cluster can't be used with --stack-name or --config-env.");
       }
-      return ofCluster(context, cluster);
+      return findForCluster(context, cluster);
     }
     if (stackName.isPresent()) {
       if (sam.environment.isPresent()) {
@@ -65,13 +65,13 @@ final class StackOptions {
       AwsAccount account = AwsAccount.ofShell(context.aws());
       return new ChosenStack(BackupStack.require(account, stackName.get()), Optional.empty());
     }
-    boolean hasNoOptions = sam.hasDefaultFile() && sam.environment.isEmpty();
+    boolean hasNoOptions = sam.usesDefaultFile() && sam.environment.isEmpty();
     if (hasNoOptions && context.clusterChoice().samConfig().filter(Files::exists).isEmpty()) {
       return findByClusterName(context);
     }
     SamEnvironment environment =
-        SamEnvironment.read(sam.locate(context))
-            .forEnvironment(sam.environment.orElse(SamEnvironment.DEFAULT));
+        SamEnvironment.read(sam.configFile(context))
+            .forEnvironment(sam.environment.orElse(SamEnvironment.DEFAULT_NAME));
     Optional<String> name = environment.stackName();
     if (name.isEmpty()) {
       throw new InvalidInputException(
@@ -81,36 +81,36 @@ final class StackOptions {
     // Ignore the example samconfig.toml if its stack doesn't exist. The release archive contains
     // that file, so it is also present for users who deploy with Terraform.
     if (hasNoOptions
-        && environment.isExample()
+        && environment.hasPlaceholderSecret()
         && BackupStack.find(account, name.get()).isEmpty()) {
       return findByClusterName(context);
     }
     BackupStack stack = BackupStack.require(account, name.get());
-    Optional<String> variable = context.environment().text("CLUSTER_NAME");
-    if (variable.isPresent() && !variable.get().equals(stack.cluster())) {
+    Optional<String> clusterVariable = context.environment().text("CLUSTER_NAME");
+    if (clusterVariable.isPresent() && !clusterVariable.get().equals(stack.cluster())) {
       context.warn(
           "Warning: Using the cluster %s from your SAM configuration, although CLUSTER_NAME names a different cluster. If you meant the other cluster, run the command with --cluster %s"
-              .formatted(stack.cluster(), Printable.shellWord(variable.get())));
+              .formatted(stack.cluster(), Printable.shellWord(clusterVariable.get())));
     }
     return new ChosenStack(stack, Optional.of(environment));
   }
 
-  /** Finds the stack of the cluster in CLUSTER_NAME, or else the only stack. */
+  /** Finds the stack of the cluster in CLUSTER_NAME_PATTERN, or else the only stack. */
   ChosenStack findByClusterName(CommandContext context) throws IOException {
-    return ofCluster(context, context.environment().text("CLUSTER_NAME"));
+    return findForCluster(context, context.environment().text("CLUSTER_NAME"));
   }
 
-  private ChosenStack ofCluster(CommandContext context, Optional<String> cluster)
+  private ChosenStack findForCluster(CommandContext context, Optional<String> cluster)
       throws IOException {
-    StackFinder finder = finder(context);
+    StackFinder finder = createStackFinder(context);
     return new ChosenStack(finder.find(cluster), finder.environmentOf(cluster));
   }
 
   /**
    * Returns a command to suggest for this stack, which may be one of several that the run covers.
    */
-  static String suggest(String command, BackupStack stack) {
+  static String suggestedCommand(String command, BackupStack stack) {
     return CommandRenderer.plain().inline(command, "--cluster", stack.cluster())
-        + stack.account().aws().optionsToSuggest();
+        + stack.account().profileChoice().optionsToSuggest();
   }
 }

@@ -44,7 +44,7 @@ public final class StatusCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description = "Show the daily history since this time: " + TimeConverter.FORMS)
+      description = "Show the daily history since this time: " + TimeConverter.FORMATS_HELP)
   private Optional<Instant> since = Optional.empty();
 
   @Option(names = "--json", description = "Print JSON.")
@@ -56,46 +56,48 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    boolean healthy = since.isPresent() ? showHistory(firstDay(since.get())) : showStatus();
+    boolean healthy =
+        since.isPresent() ? showHistory(requireValidFirstDay(since.get())) : showStatus();
     return healthy ? ExitCode.SUCCESS : ExitCode.PROBLEM_FOUND;
   }
 
-  static ClusterStatus read(CommandContext context, BackupStack stack) throws InterruptedException {
-    return read(context, stack, List.of());
+  static ClusterStatus readStatus(CommandContext context, BackupStack stack)
+      throws InterruptedException {
+    return readStatus(context, stack, List.of());
   }
 
-  private static ClusterStatus read(
-      CommandContext context, BackupStack stack, List<BackupStack> others)
+  private static ClusterStatus readStatus(
+      CommandContext context, BackupStack stack, List<BackupStack> otherStacks)
       throws InterruptedException {
     return new StatusReader(
             stack,
-            others,
-            pathStyle(context),
-            StackOptions.suggest("backup", stack),
+            otherStacks,
+            usesS3PathStyle(context),
+            StackOptions.suggestedCommand("backup", stack),
             context.clock().instant())
         .read();
   }
 
-  static boolean pathStyle(CommandContext context) {
-    return StorageSettings.readWithOptionalCluster(context.environment()).pathStyle();
+  static boolean usesS3PathStyle(CommandContext context) {
+    return StorageSettings.readWithOptionalCluster(context.environment()).usesPathStyle();
   }
 
   private boolean showStatus() throws IOException, InterruptedException {
-    StackSearch search = search();
+    StackSearch search = searchStacks();
     List<ClusterStatus> clusters = new ArrayList<>();
     for (BackupStack stack : search.stacks()) {
-      clusters.add(read(context, stack, otherStacks(stack, search)));
+      clusters.add(readStatus(context, stack, findOtherStacks(stack, search)));
     }
-    clusters.addAll(search.missing());
+    clusters.addAll(search.missingStackStatuses());
     boolean healthy = !clusters.isEmpty() && clusters.stream().allMatch(ClusterStatus::isHealthy);
     if (json) {
       context.printData(StatusTexts.json(clusters, healthy));
     } else if (!clusters.isEmpty()) {
-      context.printData(StatusTexts.table(clusters, context.clock().instant()));
+      context.printData(StatusTexts.formatTable(clusters, context.clock().instant()));
       if (!healthy) {
-        context.printFailure("\n" + StatusTexts.problems(clusters));
+        context.printFailure("\n" + StatusTexts.formatProblems(clusters));
       }
-      StatusTexts.notes(clusters).forEach(context::inform);
+      StatusTexts.noteLines(clusters).forEach(context::inform);
     }
     return healthy;
   }
@@ -104,55 +106,56 @@ public final class StatusCommand implements Callable<Integer> {
    * Returns the stacks with which this one may share its metrics. With {@code --cluster}, the
    * search may have found only the stack that samconfig.toml names.
    */
-  private List<BackupStack> otherStacks(BackupStack stack, StackSearch search) {
+  private List<BackupStack> findOtherStacks(BackupStack stack, StackSearch search) {
     try {
-      return context.clusterChoice().option().isPresent()
+      return context.clusterChoice().clusterOption().isPresent()
           ? BackupStack.findAll(stack.account())
           : search.stacks();
-    } catch (ExplainedException onlyForANote) {
+    } catch (ExplainedException ignored) {
       return List.of();
     }
   }
 
-  private boolean showHistory(LocalDate first) throws IOException {
-    StackSearch search = search();
-    List<ClusterStatus> unknown = new ArrayList<>(search.missing());
+  private boolean showHistory(LocalDate firstDay) throws IOException {
+    StackSearch search = searchStacks();
+    List<ClusterStatus> unknownClusters = new ArrayList<>(search.missingStackStatuses());
     List<HealthHistory> histories = new ArrayList<>();
     for (BackupStack stack : search.stacks()) {
       try {
-        histories.add(HealthHistory.read(stack, first, context.clock().instant()));
+        histories.add(HealthHistory.read(stack, firstDay, context.clock().instant()));
       } catch (ExplainedException failure) {
-        unknown.add(
+        unknownClusters.add(
             ClusterStatus.unknown(
                 stack.cluster(), stack.name(), stack.account().region(), failure));
       }
     }
-    boolean noGaps =
-        unknown.isEmpty()
+    boolean hasNoGaps =
+        unknownClusters.isEmpty()
             && !histories.isEmpty()
             && histories.stream().allMatch(HealthHistory::hasNoGaps);
     if (json) {
-      context.printData(HealthHistoryTexts.json(histories, unknown, noGaps));
-      return noGaps;
+      context.printData(HealthHistoryTexts.json(histories, unknownClusters, hasNoGaps));
+      return hasNoGaps;
     }
     if (!histories.isEmpty()) {
-      context.print(HealthHistoryTexts.calendars(histories));
+      context.print(HealthHistoryTexts.formatCalendars(histories));
     }
-    if (!unknown.isEmpty()) {
+    if (!unknownClusters.isEmpty()) {
       context.printFailure(
-          "Couldn't read the backup history of these clusters:\n" + StatusTexts.problems(unknown));
+          "Couldn't read the backup history of these clusters:\n"
+              + StatusTexts.formatProblems(unknownClusters));
     }
-    return noGaps;
+    return hasNoGaps;
   }
 
-  private StackSearch search() throws IOException {
-    StackFinder finder = context.clusterChoice().finder(context);
-    if (context.clusterChoice().option().isPresent()) {
-      BackupStack stack = finder.find(context.clusterChoice().option());
+  private StackSearch searchStacks() throws IOException {
+    StackFinder finder = context.clusterChoice().createStackFinder(context);
+    if (context.clusterChoice().clusterOption().isPresent()) {
+      BackupStack stack = finder.find(context.clusterChoice().clusterOption());
       return new StackSearch(List.of(stack), List.of(), List.of(stack.account().region()));
     }
     StackSearch search = StackSearch.run(finder, context.environment().text("AWS_REGION"));
-    if (search.stacks().isEmpty() && search.missing().isEmpty()) {
+    if (search.stacks().isEmpty() && search.missingStackStatuses().isEmpty()) {
       context.inform(
           "No backup stack was found in %s. Check the Region and your AWS profile. To list snapshots without a stack, set SNAPSHOT_BUCKET and CLUSTER_NAME and run 'vault-snapshot list'. To check another tool's backups, run 'vault-snapshot verify --max-age 26h --history LOCATION'."
               .formatted(String.join(", ", search.regions())));
@@ -160,17 +163,17 @@ public final class StatusCommand implements Callable<Integer> {
     return search;
   }
 
-  private LocalDate firstDay(Instant start) throws InvalidInputException {
+  private LocalDate requireValidFirstDay(Instant start) throws InvalidInputException {
     LocalDate today = LocalDate.ofInstant(context.clock().instant(), ZoneOffset.UTC);
-    LocalDate first = LocalDate.ofInstant(start, ZoneOffset.UTC);
+    LocalDate firstDay = LocalDate.ofInstant(start, ZoneOffset.UTC);
     // Allow one day less than CloudWatch keeps, because it has already deleted part of the oldest
     // day's metrics.
-    int maxDays = ClusterMetrics.KEPT_DAYS - 1;
-    if (first.isAfter(today) || first.isBefore(today.minusDays(maxDays))) {
+    int maxDays = ClusterMetrics.HOURLY_RETENTION_DAYS - 1;
+    if (firstDay.isAfter(today) || firstDay.isBefore(today.minusDays(maxDays))) {
       throw new InvalidInputException(
           "--since must be in the past, and at most %d days ago (CloudWatch keeps no older metrics)"
               .formatted(maxDays));
     }
-    return first;
+    return firstDay;
   }
 }

@@ -22,10 +22,10 @@ import vaultsnapshot.stack.status.LoggedError;
 final class StatusTexts {
   private StatusTexts() {}
 
-  static String table(List<ClusterStatus> clusters, Instant now) {
+  static String formatTable(List<ClusterStatus> clusters, Instant now) {
     TextTable table =
         new TextTable()
-            .row(
+            .addRow(
                 "CLUSTER",
                 "LAST BACKUP",
                 "SCHEDULE",
@@ -35,29 +35,29 @@ final class StatusTexts {
                 "ALARMS",
                 "VERSION");
     for (ClusterStatus status : clusters) {
-      List<String> cells = new ArrayList<>(List.of(title(status, clusters)));
+      List<String> cells = new ArrayList<>(List.of(clusterTitle(status, clusters)));
       status.columns().forEach(column -> cells.add(cell(column, now)));
       cells.add(status.version().number().orElse("not reported yet"));
-      table.row(cells.toArray(String[]::new));
+      table.addRow(cells.toArray(String[]::new));
     }
     return table.text();
   }
 
-  static String problems(List<ClusterStatus> clusters) {
+  static String formatProblems(List<ClusterStatus> clusters) {
     List<String> lines = new ArrayList<>();
     for (ClusterStatus status : clusters) {
       for (HealthProblem problem : status.problems()) {
-        lines.add(Printable.escapeLine(title(status, clusters) + ": " + problem.message()));
+        lines.add(Printable.escapeLine(clusterTitle(status, clusters) + ": " + problem.message()));
       }
-      errors(status)
-          .forEach(
-              error -> lines.add(Printable.escapeLine(title(status, clusters)) + ": " + error));
+      errorLines(status)
+          .forEach(error ->
+              lines.add(Printable.escapeLine(clusterTitle(status, clusters)) + ": " + error));
     }
     return String.join("\n", lines);
   }
 
   /** Returns a line for each function whose log has an error. */
-  static List<String> errors(ClusterStatus status) {
+  static List<String> errorLines(ClusterStatus status) {
     return Stream.concat(
             status.lastBackup().error().map(error -> describe("backup", error)).stream(),
             status.lastAudit().error().map(error -> describe("audit", error)).stream())
@@ -71,11 +71,11 @@ final class StatusTexts {
         .formatted(function, error.time().truncatedTo(ChronoUnit.SECONDS), error.message());
   }
 
-  static List<String> notes(List<ClusterStatus> clusters) {
+  static List<String> noteLines(List<ClusterStatus> clusters) {
     List<String> lines = new ArrayList<>();
     for (ClusterStatus status : clusters) {
       for (String note : status.notes()) {
-        lines.add(Printable.escapeLine("Note for " + title(status, clusters) + ": " + note));
+        lines.add(Printable.escapeLine("Note for " + clusterTitle(status, clusters) + ": " + note));
       }
     }
     return lines;
@@ -85,9 +85,10 @@ final class StatusTexts {
    * Returns the cluster's name for display. Adds the stack and Region if two stacks have the same
    * ClusterName.
    */
-  private static String title(ClusterStatus status, List<ClusterStatus> all) {
-    long namesakes = all.stream().filter(other -> other.cluster().equals(status.cluster())).count();
-    return namesakes == 1
+  private static String clusterTitle(ClusterStatus status, List<ClusterStatus> all) {
+    long sameNameCount =
+        all.stream().filter(other -> other.cluster().equals(status.cluster())).count();
+    return sameNameCount == 1
         ? status.cluster()
         : "%s (%s, %s)".formatted(status.cluster(), status.stack(), status.region());
   }
@@ -96,13 +97,13 @@ final class StatusTexts {
     // Translate each state separately, because the alarms column can list several.
     String state =
         Stream.of(health.state().split(", "))
-            .map(DisplayNames::of)
+            .map(DisplayNames::forJsonValue)
             .collect(Collectors.joining(", "));
     if (health.time().isEmpty()) {
       return state;
     }
-    String ago = formatDuration(Duration.between(health.time().get(), now)) + " ago";
-    return health.state().equals(Health.OK) ? ago : state + ", " + ago;
+    String ageText = formatDuration(Duration.between(health.time().get(), now)) + " ago";
+    return health.state().equals(Health.OK) ? ageText : state + ", " + ageText;
   }
 
   private static String formatDuration(Duration time) {

@@ -13,19 +13,19 @@ import vaultsnapshot.core.errors.Failures;
  */
 public final class CheckedStandardOutput extends OutputStream {
   private final OutputStream out = new FileOutputStream(FileDescriptor.out);
-  private volatile Optional<String> failure = Optional.empty();
+  private volatile Optional<String> failureReason = Optional.empty();
 
   @Override
-  public void write(int single) {
-    write(new byte[] {(byte) single}, 0, 1);
+  public void write(int byteValue) {
+    write(new byte[] {(byte) byteValue}, 0, 1);
   }
 
   @Override
   public void write(byte[] bytes, int offset, int length) {
     try {
       out.write(bytes, offset, length);
-    } catch (IOException refused) {
-      failure = Optional.of(Failures.message(refused));
+    } catch (IOException writeFailure) {
+      failureReason = Optional.of(Failures.message(writeFailure));
     }
   }
 
@@ -33,7 +33,7 @@ public final class CheckedStandardOutput extends OutputStream {
    * Returns why a write failed, if one did. A broken pipe doesn't count as a failure, because it
    * only means that a reader such as {@code head} wants no more output.
    */
-  public Optional<String> failure() {
-    return failure.filter(reason -> !reason.equals("Broken pipe"));
+  public Optional<String> failureReason() {
+    return failureReason.filter(reason -> !reason.equals("Broken pipe"));
   }
 }

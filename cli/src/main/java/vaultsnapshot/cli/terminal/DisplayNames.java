@@ -12,7 +12,7 @@ public final class DisplayNames {
    * name or result of {@code check}, or a category of {@code diff}. Other values are returned
    * unchanged.
    */
-  public static String of(String value) {
+  public static String forJsonValue(String value) {
     return switch (value) {
       // The states that the commands 'status' and 'list' show
       case "no mail" -> "alerts undeliverable";

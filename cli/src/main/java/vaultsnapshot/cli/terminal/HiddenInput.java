@@ -13,7 +13,7 @@ public final class HiddenInput {
    * A shell command that discards pending input until none arrives for 0.1 s. It fails if standard
    * input isn't a terminal.
    */
-  private static final String DISCARD =
+  private static final String DISCARD_INPUT_COMMAND =
       "{ stty -icanon min 0 time 1 && cat >/dev/null && stty icanon min 1 time 0; }";
 
   /**
@@ -22,7 +22,7 @@ public final class HiddenInput {
    * SIGCONT, so the script traps that signal until its own input ends. It prints a line when it is
    * ready. It blocks in 'wait', which unlike 'read' returns for a signal in every shell.
    */
-  private static final String HIDE_WHEN_RESUMED =
+  private static final String HIDE_ON_RESUME_SCRIPT =
       """
       hidden=$(stty -g </dev/tty) || exit
       trap 'resumed=1; stty "$hidden" </dev/tty' CONT
@@ -36,33 +36,33 @@ public final class HiddenInput {
 
   /** Returns whether standard input is a terminal, wherever the output goes. */
   public static boolean isStdinTerminal() throws IOException, InterruptedException {
-    return run("stty -g >/dev/null");
+    return runShell("stty -g >/dev/null");
   }
 
   /** Hides what the user types on a terminal while a task runs. */
-  public static <T> T hideDuring(Task<T> task) throws IOException, InterruptedException {
+  public static <T> T runWithEchoOff(Task<T> task) throws IOException, InterruptedException {
     boolean interrupted = false;
     try {
-      run("stty -echo && " + DISCARD);
-      return despiteSuspension(task);
+      runShell("stty -echo && " + DISCARD_INPUT_COMMAND);
+      return runWithResumeHandler(task);
     } catch (InterruptedException interruption) {
       interrupted = true;
       throw interruption;
     } finally {
       // After Ctrl-C, only restore the echo. A thread is still blocked reading a line, so the
       // command that discards input couldn't read before that thread does.
-      run(interrupted ? "stty echo" : DISCARD + "; stty echo");
+      runShell(interrupted ? "stty echo" : DISCARD_INPUT_COMMAND + "; stty echo");
     }
   }
 
-  private static <T> T despiteSuspension(Task<T> task) throws IOException, InterruptedException {
-    Process handler = shell(HIDE_WHEN_RESUMED).start();
+  private static <T> T runWithResumeHandler(Task<T> task) throws IOException, InterruptedException {
+    Process resumeHandler = shellBuilder(HIDE_ON_RESUME_SCRIPT).start();
     try {
-      handler.getInputStream().readNBytes(1);
+      resumeHandler.getInputStream().readNBytes(1);
       return task.run();
     } finally {
-      handler.getOutputStream().close();
-      handler.waitFor();
+      resumeHandler.getOutputStream().close();
+      resumeHandler.waitFor();
     }
   }
 
@@ -71,20 +71,21 @@ public final class HiddenInput {
    * the next question. Input from a file or another program stays as it is.
    */
   public static void discardUnread() throws IOException, InterruptedException {
-    run(DISCARD);
+    runShell(DISCARD_INPUT_COMMAND);
   }
 
-  private static boolean run(String commands) throws IOException, InterruptedException {
-    return shell(commands).redirectInput(ProcessBuilder.Redirect.INHERIT).start().waitFor() == 0;
+  private static boolean runShell(String script) throws IOException, InterruptedException {
+    return shellBuilder(script).redirectInput(ProcessBuilder.Redirect.INHERIT).start().waitFor()
+        == 0;
   }
 
   /**
    * Prepares a shell that runs the commands. It ignores Ctrl-C, so that the commands always get to
    * restore the terminal's settings.
    */
-  private static ProcessBuilder shell(String commands) {
+  private static ProcessBuilder shellBuilder(String script) {
     ProcessBuilder builder =
-        new ProcessBuilder("sh", "-c", "trap '' INT; " + commands)
+        new ProcessBuilder("sh", "-c", "trap '' INT; " + script)
             .redirectError(ProcessBuilder.Redirect.DISCARD);
     // Don't pass tokens or AWS credentials to child processes.
     builder.environment().keySet().retainAll(Set.of("PATH"));

@@ -4,19 +4,19 @@ import vaultsnapshot.core.errors.ExplainedException;
 
 /** Standard input ended before an answer or a key was read. */
 public final class InputEndedException extends ExplainedException {
-  InputEndedException(String expected, Throwable cause) {
-    super("Standard input ended. Expected " + expected + ".", cause);
+  InputEndedException(String expectedInput, Throwable cause) {
+    super("Standard input ended. Expected " + expectedInput + ".", cause);
   }
 
-  private InputEndedException(InputEndedException end, String problems) {
-    super(problems + end.getMessage(), end);
+  private InputEndedException(InputEndedException original, String problemsText) {
+    super(problemsText + original.getMessage(), original);
   }
 
   /**
    * Returns a copy of this exception whose message starts with the problems of earlier input lines,
    * which explain why more input was needed.
    */
-  public InputEndedException withEarlierProblems(String problems) {
-    return new InputEndedException(this, problems);
+  public InputEndedException withEarlierProblems(String problemsText) {
+    return new InputEndedException(this, problemsText);
   }
 }

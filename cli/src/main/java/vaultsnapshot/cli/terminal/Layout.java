@@ -31,11 +31,13 @@ public record Layout(int width, Window window) {
 
     /** Shortens a status line, because only the cursor's row can be erased. */
     public String cutToRow(String line) {
-      String cut = line;
-      while (rowsOf(cut + " ") > 1) {
-        cut = cut.substring(0, cut.offsetByCodePoints(cut.length(), -1));
+      String shortenedLine = line;
+      while (rowsOf(shortenedLine + " ") > 1) {
+        shortenedLine =
+            shortenedLine.substring(
+                0, shortenedLine.offsetByCodePoints(shortenedLine.length(), -1));
       }
-      return cut;
+      return shortenedLine;
     }
 
     /** Reads the output of {@code stty size}. */
@@ -55,7 +57,9 @@ public record Layout(int width, Window window) {
      */
     public int rowsOf(String line) {
       return Math.max(
-          1, Math.ceilDiv(line.codePoints().map(each -> each < 0x1100 ? 1 : 2).sum(), columns));
+          1,
+          Math.ceilDiv(
+              line.codePoints().map(codePoint -> codePoint < 0x1100 ? 1 : 2).sum(), columns));
     }
   }
 
@@ -64,9 +68,9 @@ public record Layout(int width, Window window) {
   }
 
   /** Matches the word that starts a warning, whether in a sentence or in a table row. */
-  private static final Pattern WARNING = Pattern.compile("[Ww]arning\\b");
+  private static final Pattern WARNING_LABEL = Pattern.compile("[Ww]arning\\b");
 
-  private static final Pattern FAILURE = Pattern.compile("(failed|BAD)\\b");
+  private static final Pattern FAILURE_LABEL = Pattern.compile("(failed|BAD)\\b");
 
   /** The text styles, with their ANSI (ECMA-48) escape codes. */
   public enum Colour {
@@ -109,7 +113,7 @@ public record Layout(int width, Window window) {
             Layout.PLAIN,
             Layout.PLAIN,
             Files.isSameFile(Path.of("/dev/fd/1"), Path.of("/dev/fd/2")));
-      } catch (IOException unknown) {
+      } catch (IOException ignored) {
         return PLAIN;
       }
     }
@@ -118,14 +122,14 @@ public record Layout(int width, Window window) {
     public static Streams ofTerminal(Map<String, String> variables) {
       boolean isPlain =
           !variables.getOrDefault("NO_COLOR", "").isEmpty() || "dumb".equals(variables.get("TERM"));
-      ProcessBuilder ask =
+      ProcessBuilder terminalProbe =
           new ProcessBuilder("sh", "-c", "stty size 2>/dev/null; test -t 2")
               .redirectInput(ProcessBuilder.Redirect.INHERIT)
               .redirectError(ProcessBuilder.Redirect.INHERIT);
       // Don't pass tokens or AWS credentials to child processes.
-      ask.environment().keySet().retainAll(Set.of("PATH"));
+      terminalProbe.environment().keySet().retainAll(Set.of("PATH"));
       try {
-        Process shell = ask.start();
+        Process shell = terminalProbe.start();
         Window window = Window.parse(new String(shell.getInputStream().readAllBytes(), UTF_8));
         Layout layout = new Layout(isPlain ? 0 : window.columns(), window);
         boolean errorsOnTerminal = shell.onExit().join().exitValue() == 0;
@@ -144,15 +148,15 @@ public record Layout(int width, Window window) {
    * Prints text, wrapped and coloured unless the layout is plain. If the caller gives no colour, a
    * line's first word, such as "Warning", selects the colour.
    */
-  public void println(PrintStream stream, String text, Colour given) {
+  public void println(PrintStream stream, String text, Colour requestedColour) {
     if (isPlain()) {
       stream.println(text);
       return;
     }
-    Colour colour = given;
+    Colour colour = requestedColour;
     for (String line : text.split("\n", -1)) {
       // An indented line continues the line above, so it keeps that line's colour.
-      if (given == Colour.NONE && !line.startsWith(" ")) {
+      if (requestedColour == Colour.NONE && !line.startsWith(" ")) {
         colour = colourOfLabel(line);
       }
       colour.println(stream, wrap(line));
@@ -172,9 +176,9 @@ public record Layout(int width, Window window) {
   }
 
   private static Colour colourOfLabel(String line) {
-    if (WARNING.matcher(line).lookingAt()) {
+    if (WARNING_LABEL.matcher(line).lookingAt()) {
       return Colour.YELLOW;
     }
-    return FAILURE.matcher(line).lookingAt() ? Colour.RED : Colour.NONE;
+    return FAILURE_LABEL.matcher(line).lookingAt() ? Colour.RED : Colour.NONE;
   }
 }

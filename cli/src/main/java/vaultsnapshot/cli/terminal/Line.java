@@ -35,10 +35,11 @@ public record Line(String text, Colour colour) {
    * Returns as many of the leading lines as fit on the screen together with the question, but at
    * least one line.
    */
-  public static List<Line> page(List<Line> lines, String question, Layout layout) {
-    int room = layout.window().rows() - height(wrap("", question, Colour.NONE, layout), layout);
+  public static List<Line> firstPage(List<Line> lines, String question, Layout layout) {
+    int rowsLeft = layout.window().rows() - height(wrap("", question, Colour.NONE, layout), layout);
     int count = 0;
-    while (count < lines.size() && (room -= layout.window().rowsOf(lines.get(count).text)) >= 0) {
+    while (count < lines.size()
+        && (rowsLeft -= layout.window().rowsOf(lines.get(count).text)) >= 0) {
       count++;
     }
     return lines.subList(0, Math.max(1, count));

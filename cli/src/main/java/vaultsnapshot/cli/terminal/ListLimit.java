@@ -11,19 +11,19 @@ import java.util.stream.Stream;
  */
 public record ListLimit(int maxEntries) {
   /** Shows every entry. Used for pipes, and for {@code --all}. */
-  public static final ListLimit NONE = new ListLimit(Integer.MAX_VALUE);
+  public static final ListLimit UNLIMITED = new ListLimit(Integer.MAX_VALUE);
 
   /**
    * The most lines that a plan should take. The rest of a 40-line screen is for the prompt, and for
    * the lines that name the snapshots.
    */
-  public static final int PLAN_LINES = 36;
+  public static final int MAX_PLAN_LINES = 36;
 
   /**
    * The most lines that a result should take. The rest of the screen is for the progress messages
    * of a pause or a restore.
    */
-  public static final int RESULT_LINES = 22;
+  public static final int MAX_RESULT_LINES = 22;
 
   private static final int MAX_ENTRIES = 20;
 
@@ -39,20 +39,20 @@ public record ListLimit(int maxEntries) {
    * Returns the limit that shows the most entries while the text still fits in the given number of
    * lines.
    */
-  public static ListLimit toFit(Layout layout, int lines, Function<ListLimit, String> text) {
+  public static ListLimit toFit(Layout layout, int maxLines, Function<ListLimit, String> text) {
     if (layout.isPlain()) {
-      return NONE;
+      return UNLIMITED;
     }
     Layout screen = new Layout(Math.max(layout.width(), MIN_WIDTH));
     int limit = MAX_ENTRIES;
-    while (limit > 0 && screen.height(text.apply(new ListLimit(limit))) > lines) {
+    while (limit > 0 && screen.height(text.apply(new ListLimit(limit))) > maxLines) {
       limit = limit > 8 ? limit - 4 : limit - 1;
     }
     return new ListLimit(limit);
   }
 
   public boolean showsAll() {
-    return equals(NONE);
+    return equals(UNLIMITED);
   }
 
   /** Returns the first entries, followed by a line that counts the omitted ones. */
@@ -60,13 +60,13 @@ public record ListLimit(int maxEntries) {
     if (entries.size() <= Math.max(maxEntries, 1)) {
       return entries;
     }
-    String count =
+    String omittedCountFormat =
         maxEntries == 0
             ? "%d in total (use --all to list them)"
             : "and %d more (use --all to list them)";
     return Stream.concat(
             entries.stream().limit(maxEntries),
-            Stream.of(count.formatted(entries.size() - maxEntries)))
+            Stream.of(omittedCountFormat.formatted(entries.size() - maxEntries)))
         .toList();
   }
 
@@ -75,13 +75,13 @@ public record ListLimit(int maxEntries) {
    * words it omits.
    */
   public String shortenLine(String text) {
-    long length = (maxEntries + 2L) * CHARACTERS_PER_ENTRY;
-    int end = text.length() <= length ? -1 : text.lastIndexOf(' ', (int) length);
+    long maxLength = (maxEntries + 2L) * CHARACTERS_PER_ENTRY;
+    int end = text.length() <= maxLength ? -1 : text.lastIndexOf(' ', (int) maxLength);
     return end < 0
         ? text
         : "%s and %d more (use --all to list them)"
             .formatted(
                 text.substring(0, end),
-                text.substring(end).chars().filter(each -> each == ' ').count());
+                text.substring(end).chars().filter(character -> character == ' ').count());
   }
 }

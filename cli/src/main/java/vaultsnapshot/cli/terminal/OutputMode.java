@@ -33,7 +33,7 @@ public enum OutputMode {
   }
 
   /** Returns whether such a text is printed where it occurs, and stays there. */
-  public boolean prints(TextKind kind) {
+  public boolean printsOnScreen(TextKind kind) {
     return placeOf(kind) == Place.SCREEN;
   }
 

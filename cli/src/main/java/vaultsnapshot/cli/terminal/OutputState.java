@@ -11,16 +11,16 @@ import java.util.Set;
 public final class OutputState {
   private final List<String> snapshotLines = new ArrayList<>();
   private final List<String> details = new ArrayList<>();
-  private final Set<String> checkedKeys = new HashSet<>();
+  private final Set<String> checkedKeyIds = new HashSet<>();
   private final Set<String> printedWarnings = new HashSet<>();
   private OutputMode outputMode = OutputMode.COMPLETE;
-  private List<String> arguments = List.of();
+  private List<String> typedArguments = List.of();
 
   public OutputState() {}
 
-  public synchronized void makeCompact(List<String> typed) {
+  public synchronized void makeCompact(List<String> commandLine) {
     outputMode = OutputMode.COMPACT;
-    arguments = List.copyOf(typed);
+    typedArguments = List.copyOf(commandLine);
   }
 
   public synchronized OutputMode outputMode() {
@@ -28,22 +28,23 @@ public final class OutputState {
   }
 
   public synchronized boolean wasTyped(String value) {
-    return arguments.stream().anyMatch(word -> word.equals(value) || word.endsWith("=" + value));
+    return typedArguments.stream()
+        .anyMatch(word -> word.equals(value) || word.endsWith("=" + value));
   }
 
   /** Records that the running cluster, or its earlier snapshots, have this seal key. */
   public synchronized void markKeyChecked(String keyId) {
-    checkedKeys.add(keyId);
+    checkedKeyIds.add(keyId);
   }
 
   /** Returns the kind of a text that names a seal key. An unchecked key can reveal a forgery. */
   public synchronized TextKind textKindForKey(String name) {
-    return checkedKeys.stream().anyMatch(id -> name.equals("KMS key " + id))
+    return checkedKeyIds.stream().anyMatch(id -> name.equals("KMS key " + id))
         ? TextKind.EXPLANATION
         : TextKind.CONSEQUENCE;
   }
 
-  public synchronized boolean isFirstMention(String line) {
+  public synchronized boolean recordIfFirstMention(String line) {
     return printedWarnings.add(line);
   }
 
@@ -62,9 +63,9 @@ public final class OutputState {
 
   /** Removes and returns the lines about snapshots that no header has named yet. */
   public synchronized List<String> drainSnapshotLines() {
-    List<String> taken = List.copyOf(snapshotLines);
+    List<String> drainedLines = List.copyOf(snapshotLines);
     snapshotLines.clear();
-    return taken;
+    return drainedLines;
   }
 
   public synchronized void addDetail(String line) {

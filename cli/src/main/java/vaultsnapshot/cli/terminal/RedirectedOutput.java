@@ -21,7 +21,7 @@ public final class RedirectedOutput extends FilterOutputStream {
    */
   private static volatile boolean isRecording;
 
-  private final ByteArrayOutputStream sinceLastQuestion = new ByteArrayOutputStream();
+  private final ByteArrayOutputStream bytesSinceLastQuestion = new ByteArrayOutputStream();
   private final int descriptor;
 
   /**
@@ -46,7 +46,7 @@ public final class RedirectedOutput extends FilterOutputStream {
   @Override
   public void write(byte[] bytes, int offset, int length) throws IOException {
     if (isRecording) {
-      sinceLastQuestion.write(bytes, offset, length);
+      bytesSinceLastQuestion.write(bytes, offset, length);
     }
     out.write(bytes, offset, length);
   }
@@ -55,28 +55,29 @@ public final class RedirectedOutput extends FilterOutputStream {
    * Repeats a question and the text before it on the user's terminal, if the stream is redirected.
    * Call this method after printing the question to the stream.
    */
-  public static void showQuestion(OutputStream stream) throws InterruptedException {
-    if (stream instanceof SafeOutput safe) {
-      showQuestion(safe.target());
-    } else if (stream instanceof RedirectedOutput unseen) {
-      unseen.repeatOnTerminal();
+  public static void repeatQuestionIfRedirected(OutputStream stream) throws InterruptedException {
+    if (stream instanceof SafeOutput safeOutput) {
+      repeatQuestionIfRedirected(safeOutput.target());
+    } else if (stream instanceof RedirectedOutput redirectedOutput) {
+      redirectedOutput.repeatOnTerminal();
     }
   }
 
   private void repeatOnTerminal() throws InterruptedException {
     // Ask a shell whether input is a terminal while this stream isn't. Java only knows whether
     // standard input and standard output are both terminals.
-    ProcessBuilder test =
+    ProcessBuilder terminalProbe =
         new ProcessBuilder("sh", "-c", "test -t 0 && ! test -t " + descriptor).inheritIO();
-    test.environment().clear();
+    terminalProbe.environment().clear();
     try {
-      if (test.start().waitFor() == 0) {
-        Files.write(Path.of("/dev/tty"), sinceLastQuestion.toByteArray(), StandardOpenOption.WRITE);
+      if (terminalProbe.start().waitFor() == 0) {
+        Files.write(
+            Path.of("/dev/tty"), bytesSinceLastQuestion.toByteArray(), StandardOpenOption.WRITE);
       }
     } catch (IOException noTerminal) {
       // Without a shell or a controlling terminal, assume that a script is running, and repeat
       // nothing.
     }
-    sinceLastQuestion.reset();
+    bytesSinceLastQuestion.reset();
   }
 }

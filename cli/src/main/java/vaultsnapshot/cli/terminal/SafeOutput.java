@@ -29,10 +29,10 @@ public final class SafeOutput extends PrintStream {
    * only if standard input is a terminal too.
    */
   public static boolean isStdoutTerminal() throws IOException, InterruptedException {
-    ProcessBuilder test =
+    ProcessBuilder terminalProbe =
         new ProcessBuilder("sh", "-c", "test -t 1").redirectOutput(ProcessBuilder.Redirect.INHERIT);
-    test.environment().clear();
-    return test.start().waitFor() == 0;
+    terminalProbe.environment().clear();
+    return terminalProbe.start().waitFor() == 0;
   }
 
   OutputStream target() {

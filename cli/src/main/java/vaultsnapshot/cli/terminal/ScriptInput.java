@@ -48,11 +48,11 @@ public final class ScriptInput extends InputStream {
     // Look for the answer at the start of every line, not only the first, because surplus keys for
     // the snapshot can precede it.
     if (expectsKeys && atLineStart && heldAnswer.length == 0) {
-      holdAnswer();
+      holdNextLineIfAnswer();
     }
-    int next = in.read();
-    atLineStart = next == '\n';
-    return next;
+    int nextByte = in.read();
+    atLineStart = nextByte == '\n';
+    return nextByte;
   }
 
   @Override
@@ -61,7 +61,7 @@ public final class ScriptInput extends InputStream {
   }
 
   /** Returns whether a line says yes or no. */
-  public static boolean isAnswer(byte[] line) {
+  public static boolean isYesOrNo(byte[] line) {
     // Check the length first, so that a key is never copied into a String, which can't be zeroed.
     return line.length <= MAX_ANSWER_BYTES
         && new String(line, StandardCharsets.ISO_8859_1)
@@ -69,13 +69,13 @@ public final class ScriptInput extends InputStream {
             .matches("(?i)\\s*(y|yes|n|no)\\s*");
   }
 
-  private void holdAnswer() throws IOException {
+  private void holdNextLineIfAnswer() throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
-    int next = 0;
-    while (next != '\n' && line.size() < MAX_ANSWER_BYTES && (next = in.read()) >= 0) {
-      line.write(next);
+    int nextByte = 0;
+    while (nextByte != '\n' && line.size() < MAX_ANSWER_BYTES && (nextByte = in.read()) >= 0) {
+      line.write(nextByte);
     }
-    if (next == '\n' && isAnswer(line.toByteArray())) {
+    if (nextByte == '\n' && isYesOrNo(line.toByteArray())) {
       heldAnswer = line.toByteArray();
     } else {
       in.unread(line.toByteArray());

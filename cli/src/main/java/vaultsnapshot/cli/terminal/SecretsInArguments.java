@@ -19,7 +19,7 @@ public final class SecretsInArguments {
    * The minimum length at which a slash-separated part of a secret is also hidden on its own. A
    * secret that was taken for a path can appear in a message as a single path segment.
    */
-  private static final int MIN_PART = 4;
+  private static final int MIN_HIDDEN_PART_LENGTH = 4;
 
   private final List<Pattern> patterns = new ArrayList<>();
 
@@ -27,7 +27,7 @@ public final class SecretsInArguments {
     for (String argument : arguments) {
       for (String secret : secretsIn(argument)) {
         Stream.concat(Stream.of(secret), Stream.of(secret.split("/", -1)))
-            .filter(part -> part.length() >= MIN_PART)
+            .filter(part -> part.length() >= MIN_HIDDEN_PART_LENGTH)
             .forEach(part ->
                 patterns.add(Pattern.compile(part, Pattern.LITERAL | Pattern.CASE_INSENSITIVE)));
       }
@@ -35,10 +35,10 @@ public final class SecretsInArguments {
   }
 
   /** Returns an object that also hides the secrets in these values. */
-  public SecretsInArguments and(List<String> values) {
-    SecretsInArguments all = new SecretsInArguments(values);
-    all.patterns.addAll(patterns);
-    return all;
+  public SecretsInArguments withSecretsIn(List<String> values) {
+    SecretsInArguments combinedSecrets = new SecretsInArguments(values);
+    combinedSecrets.patterns.addAll(patterns);
+    return combinedSecrets;
   }
 
   public static boolean hasSecret(String argument) {
@@ -46,17 +46,17 @@ public final class SecretsInArguments {
   }
 
   private static List<String> secretsIn(String argument) {
-    if (exists(argument)) {
+    if (isExistingFile(argument)) {
       return List.of();
     }
-    return SecretLookalikes.findIn(argument);
+    return SecretLookalikes.findTokensAndKeys(argument);
   }
 
   /**
    * Returns whether the argument names an existing file. Such an argument isn't a secret, even if
    * the name is a checksum that looks like a key.
    */
-  private static boolean exists(String argument) {
+  private static boolean isExistingFile(String argument) {
     return new File(argument).exists();
   }
 
@@ -65,10 +65,11 @@ public final class SecretsInArguments {
   }
 
   public String hideIn(String message) {
-    String hidden = message;
+    String redactedMessage = message;
     for (Pattern pattern : patterns) {
-      hidden = pattern.matcher(hidden).replaceAll("(hidden: looks like a secret)");
+      redactedMessage =
+          pattern.matcher(redactedMessage).replaceAll("(hidden: looks like a secret)");
     }
-    return hidden;
+    return redactedMessage;
   }
 }

@@ -9,41 +9,42 @@ import java.util.concurrent.FutureTask;
 
 /** Reads answers from standard input. */
 public final class StandardInput {
-  private static final int MAX_LENGTH = 4_096;
+  private static final int MAX_LINE_BYTES = 4_096;
 
   private StandardInput() {}
 
   /**
    * Reads a line, and returns its bytes without the line feed.
    *
-   * @param expected a description of the expected input, for the error message if the input ends
+   * @param expectedInput a description of the expected input, for the error message if the input
+   *     ends
    */
-  public static byte[] readText(InputStream input, String expected)
+  public static byte[] readLine(InputStream input, String expectedInput)
       throws IOException, InterruptedException {
     // Read on another thread so that Ctrl-C can end the wait. An interrupt doesn't end a blocked
     // read of standard input.
-    FutureTask<byte[]> line = new FutureTask<>(() -> read(input));
+    FutureTask<byte[]> line = new FutureTask<>(() -> readLineBlocking(input));
     Thread.ofPlatform().daemon().name("standard-input").start(line);
     try {
       return line.get();
     } catch (ExecutionException failure) {
-      throw new InputEndedException(expected, failure);
+      throw new InputEndedException(expectedInput, failure);
     }
   }
 
-  private static byte[] read(InputStream input) throws IOException {
-    byte[] line = new byte[MAX_LENGTH];
+  private static byte[] readLineBlocking(InputStream input) throws IOException {
+    byte[] line = new byte[MAX_LINE_BYTES];
     int length = 0;
-    for (int next = input.read(); next != '\n'; next = input.read()) {
-      if (next < 0 && length == 0) {
+    for (int nextByte = input.read(); nextByte != '\n'; nextByte = input.read()) {
+      if (nextByte < 0 && length == 0) {
         throw new EOFException();
       }
-      if (next < 0) {
+      if (nextByte < 0) {
         break;
       }
       // Drop zero bytes to accept UTF-16, as PowerShell writes it, in which every second byte is 0.
-      if (next != 0 && length < line.length) {
-        line[length++] = (byte) next;
+      if (nextByte != 0 && length < line.length) {
+        line[length++] = (byte) nextByte;
       }
     }
     byte[] text = Arrays.copyOf(line, length);

@@ -13,39 +13,40 @@ import vaultsnapshot.core.text.Printable;
 /** Formats rows of text as a table with aligned columns. */
 public final class TextTable {
   private final List<List<String>> rows = new ArrayList<>();
-  private final Map<Integer, Integer> widths = new HashMap<>();
-  private final Set<Integer> rightAligned;
+  private final Map<Integer, Integer> columnWidths = new HashMap<>();
+  private final Set<Integer> rightAlignedColumns;
 
   /**
    * Creates an empty table.
    *
-   * @param rightAligned the zero-based indexes of the columns to align to the right
+   * @param rightAlignedColumns the zero-based indexes of the columns to align to the right
    */
-  public TextTable(Integer... rightAligned) {
-    this.rightAligned = Set.of(rightAligned);
+  public TextTable(Integer... rightAlignedColumns) {
+    this.rightAlignedColumns = Set.of(rightAlignedColumns);
   }
 
-  public TextTable row(String... cells) {
+  public TextTable addRow(String... cells) {
     rows.add(Stream.of(cells).map(Printable::escapeLine).toList());
     for (int i = 0; i < cells.length; i++) {
-      widths.merge(i, rows.getLast().get(i).length(), Math::max);
+      columnWidths.merge(i, rows.getLast().get(i).length(), Math::max);
     }
     return this;
   }
 
   public String text() {
-    return rows.stream().map(this::line).collect(Collectors.joining("\n"));
+    return rows.stream().map(this::formatRow).collect(Collectors.joining("\n"));
   }
 
-  private String line(List<String> row) {
+  private String formatRow(List<String> row) {
     return IntStream.range(0, row.size())
-        .mapToObj(i -> cell(row.get(i), widths.getOrDefault(i, 0), rightAligned.contains(i)))
+        .mapToObj(i ->
+            padCell(row.get(i), columnWidths.getOrDefault(i, 0), rightAlignedColumns.contains(i)))
         .collect(Collectors.joining("  "))
         .stripTrailing();
   }
 
-  private static String cell(String text, int width, boolean alignRight) {
-    String blanks = " ".repeat(width - text.length());
-    return alignRight ? blanks + text : text + blanks;
+  private static String padCell(String text, int width, boolean alignRight) {
+    String padding = " ".repeat(width - text.length());
+    return alignRight ? padding + text : text + padding;
   }
 }

@@ -11,8 +11,8 @@ import vaultsnapshot.cli.plan.text.IntervalSummary;
 import vaultsnapshot.cli.selection.OtherToolHints;
 import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.terminal.TextTable;
+import vaultsnapshot.cli.undo.RecentChanges.DatedSnapshot;
 import vaultsnapshot.cli.undo.RecentChanges.Interval;
-import vaultsnapshot.cli.undo.RecentChanges.Point;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.inspect.diff.Scope;
 
@@ -21,19 +21,20 @@ import vaultsnapshot.recovery.inspect.diff.Scope;
  * intervals to revert.
  */
 final class IncidentPicker {
-  private static final Pattern ROWS = Pattern.compile("(\\d{1,5})(?:\\s*-\\s*(\\d{1,5}))?");
-  private static final int INDENT = "ROW  ".length() + 2 * "2026-12-24T09:23:00Z  ".length();
+  private static final Pattern ROW_RANGE = Pattern.compile("(\\d{1,5})(?:\\s*-\\s*(\\d{1,5}))?");
+  private static final int CHANGES_COLUMN_INDENT =
+      "ROW  ".length() + 2 * "2026-12-24T09:23:00Z  ".length();
 
   private final CommandContext context;
   private final Scope scope;
-  private final RecentChanges changes;
+  private final RecentChanges recentChanges;
 
   IncidentPicker(ClusterAccess access, SnapshotHistory history, Scope scope)
       throws IOException, InterruptedException {
     this.context = access.context();
     this.scope = scope;
-    this.changes = new RecentChanges(access, history, scope);
-    changes.readPage();
+    this.recentChanges = new RecentChanges(access, history, scope);
+    recentChanges.readPage();
   }
 
   /**
@@ -41,21 +42,23 @@ final class IncidentPicker {
    * or there is nothing to pick.
    */
   Optional<UndoPeriod> pick() throws IOException, InterruptedException {
-    show();
-    while (!rows().isEmpty() || changes.hasMore()) {
+    showIntervals();
+    while (!intervalsWithChanges().isEmpty() || recentChanges.hasMore()) {
       String answer = context.askForLine(question(), "a row number");
-      Optional<UndoPeriod> range =
-          parse(
+      Optional<UndoPeriod> period =
+          parseRowRange(
               answer,
-              rows().stream()
-                  .map(row -> new UndoPeriod(row.from().location(), row.to().map(Point::location)))
+              intervalsWithChanges().stream()
+                  .map(row ->
+                      new UndoPeriod(
+                          row.start().location(), row.end().map(DatedSnapshot::location)))
                   .toList());
-      if (range.isPresent() || answer.matches("(?i)q|quit")) {
-        return range;
+      if (period.isPresent() || answer.matches("(?i)q|quit")) {
+        return period;
       }
-      if (answer.matches("(?i)m|more") && changes.hasMore()) {
-        changes.readPage();
-        show();
+      if (answer.matches("(?i)m|more") && recentChanges.hasMore()) {
+        recentChanges.readPage();
+        showIntervals();
       } else {
         // Don't quote the invalid answer, because it can be an unseal key.
         context.warn("Type a row number from the list, a range such as 2-4, or q to quit.");
@@ -65,68 +68,73 @@ final class IncidentPicker {
   }
 
   private String question() throws IOException, InterruptedException {
-    return rows().isEmpty()
+    return intervalsWithChanges().isEmpty()
         ? "Read [m]ore snapshots, or [q]uit: "
         : "Plan an undo for a row (e.g. 2) or a range (2-4), %sor [q]uit: "
-            .formatted(changes.hasMore() ? "list [m]ore, " : "");
+            .formatted(recentChanges.hasMore() ? "list [m]ore, " : "");
   }
 
-  static Optional<UndoPeriod> parse(String answer, List<UndoPeriod> newestFirst) {
-    Matcher rows = ROWS.matcher(answer);
+  static Optional<UndoPeriod> parseRowRange(String answer, List<UndoPeriod> periodsNewestFirst) {
+    Matcher rows = ROW_RANGE.matcher(answer);
     if (!rows.matches()) {
       return Optional.empty();
     }
-    int one = Integer.parseInt(rows.group(1));
-    int other = rows.group(2) == null ? one : Integer.parseInt(rows.group(2));
-    int newest = Math.min(one, other);
-    int oldest = Math.max(one, other);
-    if (newest < 1 || oldest > newestFirst.size()) {
+    int firstNumber = Integer.parseInt(rows.group(1));
+    int secondNumber = rows.group(2) == null ? firstNumber : Integer.parseInt(rows.group(2));
+    int newestRow = Math.min(firstNumber, secondNumber);
+    int oldestRow = Math.max(firstNumber, secondNumber);
+    if (newestRow < 1 || oldestRow > periodsNewestFirst.size()) {
       return Optional.empty();
     }
     return Optional.of(
-        new UndoPeriod(newestFirst.get(oldest - 1).from(), newestFirst.get(newest - 1).to()));
+        new UndoPeriod(
+            periodsNewestFirst.get(oldestRow - 1).from(),
+            periodsNewestFirst.get(newestRow - 1).to()));
   }
 
-  private List<Interval> rows() {
-    return changes.newestFirst().stream()
-        .filter(interval -> !interval.summary().isEmpty())
+  private List<Interval> intervalsWithChanges() {
+    return recentChanges.intervalsNewestFirst().stream()
+        .filter(interval -> !interval.summary().isCertainlyUnchanged())
         .toList();
   }
 
-  private void show() throws InterruptedException {
-    List<Interval> rows = rows();
-    TextTable table = new TextTable(0).row("ROW", "FROM", "UNTIL", "CHANGES");
+  private void showIntervals() throws InterruptedException {
+    List<Interval> rows = intervalsWithChanges();
+    TextTable table = new TextTable(0).addRow("ROW", "FROM", "UNTIL", "CHANGES");
     for (int i = 0; i < rows.size(); i++) {
       Interval row = rows.get(i);
-      table.row(
+      table.addRow(
           String.valueOf(i + 1),
-          row.from().takenAt().toString(),
-          row.to().map(end -> end.takenAt().toString()).orElse("now"),
-          row.summary().text(context.layouts().out(), INDENT));
+          row.start().takenAt().toString(),
+          row.end().map(end -> end.takenAt().toString()).orElse("now"),
+          row.summary().text(context.layouts().out(), CHANGES_COLUMN_INDENT));
     }
     if (!rows.isEmpty()) {
       context.printData(table.text());
     }
-    List<Interval> all = changes.newestFirst();
-    if (all.size() > rows.size()) {
+    List<Interval> allIntervals = recentChanges.intervalsNewestFirst();
+    if (allIntervals.size() > rows.size()) {
       context.print(
           "Since %s, %s"
               .formatted(
-                  all.getLast().from().takenAt(),
+                  allIntervals.getLast().start().takenAt(),
                   IntervalSummary.describeHiddenIntervals(
-                      all.size() - rows.size(), !rows.isEmpty())));
+                      allIntervals.size() - rows.size(), !rows.isEmpty())));
     }
     if (rows.isEmpty() && !scope.paths().isEmpty()) {
       context.inform("If you expected changes, check --path.");
-      changes.corrections().forEach(each -> context.inform(each.advice(context.namespace())));
+      recentChanges
+          .pathCorrections()
+          .forEach(correction -> context.inform(correction.advice(context.namespace())));
     }
     if (rows.isEmpty()) {
-      OtherToolHints.printHint(context);
+      OtherToolHints.printHintIfAny(context);
     }
-    if (changes.countUnreadableAtEnd() > 0) {
+    if (recentChanges.countUnreadableAtEnd() > 0) {
       context.warn(
           "Earlier changes are unknown, because of %s."
-              .formatted(Amounts.count(changes.countUnreadableAtEnd(), "unreadable snapshot")));
+              .formatted(
+                  Amounts.count(recentChanges.countUnreadableAtEnd(), "unreadable snapshot")));
     }
   }
 }

@@ -22,15 +22,17 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * Words the refusals of an unattended {@code undo} whose snapshots cover more than the typed times,
  * with the commands to run instead.
  *
- * @param options the typed options that a {@link SuggestedUndo} lacks, such as {@code --confirm}
+ * @param repeatedOptions the typed options that a {@link SuggestedUndo} lacks, such as {@code
+ *     --confirm}
  */
-record PeriodRefusal(UndoTimes times, CommandRenderer commands, List<String> options) {
+record PeriodRefusal(
+    UndoTimes times, CommandRenderer commandRenderer, List<String> repeatedOptions) {
 
   /** Refuses a plan that would revert secrets that were written only outside the typed times. */
-  InvalidInputException ofWritesOutside(ReviewableUndo refused) throws IOException {
-    String keep =
-        hasChangesInside(refused)
-            ? commandExcludingOutsideWrites(refused, refused.inputs().to())
+  InvalidInputException writesOutsideWindowError(ReviewableUndo refusedUndo) throws IOException {
+    String keepAdvice =
+        hasChangesInsideWindow(refusedUndo)
+            ? commandExcludingOutsideWrites(refusedUndo, refusedUndo.inputs().toArgument())
                 .map("To keep those writes, run:"::concat)
                 .orElse(
                     "To keep those writes, list the other changes in a file, and pass it to --paths.")
@@ -38,65 +40,65 @@ record PeriodRefusal(UndoTimes times, CommandRenderer commands, List<String> opt
     return new InvalidInputException(
         "The plan would revert %s, so the cluster was not changed.\n%s\nTo revert those writes, start at the snapshot of %s%s"
             .formatted(
-                writesOutside(refused),
-                keep,
-                refused.inputs().snapshots().getFirst().takenAt(),
-                commandWithSnapshotLocations(refused).map(":"::concat).orElse(".")));
+                describeWritesOutsideWindow(refusedUndo),
+                keepAdvice,
+                refusedUndo.inputs().snapshots().getFirst().takenAt(),
+                commandWithSnapshotLocations(refusedUndo).map(":"::concat).orElse(".")));
   }
 
   /**
    * Refuses an end time that no snapshot matches.
    *
    * @param start when the FROM snapshot was taken
-   * @param longer the plan up to the next snapshot or the running cluster, if one could be made
-   * @param shorter the plan up to the snapshot before the end time, if one could be made
+   * @param longerUndo the plan up to the next snapshot or the running cluster, if one could be made
+   * @param shorterUndo the plan up to the snapshot before the end time, if one could be made
    */
-  InvalidInputException ofEndTime(
-      Instant start, Optional<ReviewableUndo> longer, Optional<ReviewableUndo> shorter)
+  InvalidInputException endTimeError(
+      Instant start, Optional<ReviewableUndo> longerUndo, Optional<ReviewableUndo> shorterUndo)
       throws IOException {
     StringBuilder text =
         new StringBuilder("No snapshot matches your end time, so the cluster was not changed.\n")
             .append(explainLongerPeriod(start));
-    if (!options.contains("--dry-run")) {
+    if (!repeatedOptions.contains("--dry-run")) {
       text.append(
           " To review these changes first, repeat your command with --dry-run. To keep a change, add --exclude PATH.");
     }
-    if (longer.isPresent()) {
+    if (longerUndo.isPresent()) {
       text.append(
-          offer(
+          commandAdvice(
               "To revert all of those changes",
-              longer.get(),
-              end().next().map(SnapshotGap.Next::name)));
+              longerUndo.get(),
+              endTimeGap().nextSnapshot().map(SnapshotGap.NextSnapshot::name)));
     }
-    if (shorter.isPresent() && hasChangesInside(shorter.get())) {
+    if (shorterUndo.isPresent() && hasChangesInsideWindow(shorterUndo.get())) {
       text.append(
-          offer(
+          commandAdvice(
               "If the incident was over by %s, and you want to revert every change from %s until then"
-                  .formatted(end().snapshotTime(), start),
-              shorter.get(),
-              toLocation(shorter.get())));
+                  .formatted(endTimeGap().snapshotTime(), start),
+              shorterUndo.get(),
+              toLocation(shorterUndo.get())));
     }
     return new InvalidInputException(text.toString());
   }
 
-  private SnapshotGap end() {
+  private SnapshotGap endTimeGap() {
     return times.endTimeGap().orElseThrow();
   }
 
-  private String explainLongerPeriod(Instant firstTime) {
-    SnapshotGap end = end();
-    String asked =
+  private String explainLongerPeriod(Instant fromSnapshotTime) {
+    SnapshotGap gap = endTimeGap();
+    String requestSentence =
         TimeConverter.parseDateTime(times.typedFrom())
             .map(start ->
-                "You asked to revert changes from %s to %s.".formatted(start, end.requestedTime()))
-            .orElse("You asked to revert changes up to %s.".formatted(end.requestedTime()));
-    return end.next()
+                "You asked to revert changes from %s to %s.".formatted(start, gap.requestedTime()))
+            .orElse("You asked to revert changes up to %s.".formatted(gap.requestedTime()));
+    return gap.nextSnapshot()
         .map(next ->
             "%s 'undo' can only compare snapshots, and the nearest ones cover a longer period: %s to %s. Every change between them would be reverted, including intended ones."
-                .formatted(asked, firstTime, next.time()))
+                .formatted(requestSentence, fromSnapshotTime, next.time()))
         .orElse(
             "%s There is no snapshot at or after that end time, so 'undo' can't stop there. Every change from %s until now would be reverted, including work done after the incident."
-                .formatted(asked, firstTime));
+                .formatted(requestSentence, fromSnapshotTime));
   }
 
   /**
@@ -104,16 +106,17 @@ record PeriodRefusal(UndoTimes times, CommandRenderer commands, List<String> opt
    * reverted writes outside the typed times. So it excludes those writes, or else selects the
    * snapshots by their locations.
    */
-  private String offer(String purpose, ReviewableUndo plan, Optional<String> to)
+  private String commandAdvice(String purpose, ReviewableUndo undo, Optional<String> toArgument)
       throws IOException {
-    Optional<String> keeping = commandExcludingOutsideWrites(plan, to);
-    String exception =
-        plan.plan().pathsWrittenOutsideWindow().isEmpty()
+    Optional<String> excludingCommand = commandExcludingOutsideWrites(undo, toArgument);
+    String outsideWritesClause =
+        undo.plan().pathsWrittenOutsideWindow().isEmpty()
             ? ""
-            : (keeping.isPresent() ? ", except " : ", including ") + writesOutside(plan);
-    return keeping
-        .or(() -> commandWithSnapshotLocations(plan))
-        .map(command -> "\n%s%s, run:%s".formatted(purpose, exception, command))
+            : (excludingCommand.isPresent() ? ", except " : ", including ")
+                + describeWritesOutsideWindow(undo);
+    return excludingCommand
+        .or(() -> commandWithSnapshotLocations(undo))
+        .map(command -> "\n%s%s, run:%s".formatted(purpose, outsideWritesClause, command))
         .orElse("");
   }
 
@@ -121,42 +124,47 @@ record PeriodRefusal(UndoTimes times, CommandRenderer commands, List<String> opt
    * Returns the command that keeps the writes outside the typed times, unless {@code --exclude}
    * can't name them, or nothing else would be left.
    */
-  private Optional<String> commandExcludingOutsideWrites(ReviewableUndo plan, Optional<String> to)
-      throws IOException {
-    Set<FullPath> outside = plan.plan().pathsWrittenOutsideWindow();
-    return outside.isEmpty() || (hasChangesInside(plan) && plan.plannedRun().canExclude(outside))
-        ? render(plan, plan.inputs().from(), to, outside)
+  private Optional<String> commandExcludingOutsideWrites(
+      ReviewableUndo undo, Optional<String> toArgument) throws IOException {
+    Set<FullPath> outsidePaths = undo.plan().pathsWrittenOutsideWindow();
+    return outsidePaths.isEmpty()
+            || (hasChangesInsideWindow(undo) && undo.plannedRun().canExclude(outsidePaths))
+        ? render(undo, undo.inputs().fromArgument(), toArgument, outsidePaths)
         : Optional.empty();
   }
 
-  private Optional<String> commandWithSnapshotLocations(ReviewableUndo plan) {
-    return render(plan, times.fromSnapshot().location(), toLocation(plan), Set.of());
+  private Optional<String> commandWithSnapshotLocations(ReviewableUndo undo) {
+    return render(undo, times.fromSnapshot().location(), toLocation(undo), Set.of());
   }
 
   private Optional<String> render(
-      ReviewableUndo plan, String from, Optional<String> to, Set<FullPath> excluded) {
-    return commands.render(
-        SuggestedUndo.of(plan.arguments(), from, to, Exclusions.of(excluded, Set.of()))
-            .withOptions(options));
+      ReviewableUndo undo,
+      String fromArgument,
+      Optional<String> toArgument,
+      Set<FullPath> excludedPaths) {
+    return commandRenderer.render(
+        SuggestedUndo.of(
+                undo.arguments(), fromArgument, toArgument, Exclusions.of(excludedPaths, Set.of()))
+            .withOptions(repeatedOptions));
   }
 
-  private static Optional<String> toLocation(ReviewableUndo plan) {
-    return plan.inputs().snapshots().stream()
+  private static Optional<String> toLocation(ReviewableUndo undo) {
+    return undo.inputs().snapshots().stream()
         .skip(1)
         .map(PlanReport.Snapshot::location)
         .findFirst();
   }
 
-  private static boolean hasChangesInside(ReviewableUndo plan) {
-    return plan.plan().changes().stream()
+  private static boolean hasChangesInsideWindow(ReviewableUndo undo) {
+    return undo.plan().changes().stream()
         .anyMatch(change -> !change.writeTimes().areOutsideWindow());
   }
 
-  private String writesOutside(ReviewableUndo plan) {
+  private String describeWritesOutsideWindow(ReviewableUndo undo) {
     List<String> secrets =
-        plan.plan().changes().stream()
+        undo.plan().changes().stream()
             .filter(change -> change.writeTimes().areOutsideWindow())
-            .map(this::withWriteTimes)
+            .map(this::describeWithWriteTimes)
             .toList();
     return "%s that %s only written outside your times (%s)"
         .formatted(
@@ -165,13 +173,15 @@ record PeriodRefusal(UndoTimes times, CommandRenderer commands, List<String> opt
             InputProblems.joinFirstTen(secrets, "; "));
   }
 
-  private String withWriteTimes(PlannedChange change) {
-    List<String> written =
-        change.writeTimes().all().stream()
+  private String describeWithWriteTimes(PlannedChange change) {
+    List<String> writeTimes =
+        change.writeTimes().instants().stream()
             .sorted()
             .map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString())
             .distinct()
             .toList();
-    return commands.path(change.path()) + " at " + InputProblems.joinFirstTen(written, ", ");
+    return commandRenderer.quotedPath(change.path())
+        + " at "
+        + InputProblems.joinFirstTen(writeTimes, ", ");
   }
 }

@@ -34,17 +34,17 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
   /**
    * The cluster and the snapshots that the plan was made for.
    *
-   * @param file the local copy of the FROM snapshot
-   * @param from the FROM argument to use in suggested commands
-   * @param to the TO argument to use in suggested commands; empty for the running cluster
+   * @param fromSnapshotFile the local copy of the FROM snapshot
+   * @param fromArgument the FROM argument to use in suggested commands
+   * @param toArgument the TO argument to use in suggested commands; empty for the running cluster
    */
   record Inputs(
       ClusterAccess access,
       PlanReport.Cluster target,
       Optional<String> clusterName,
-      TemporarySnapshot file,
-      String from,
-      Optional<String> to,
+      TemporarySnapshot fromSnapshotFile,
+      String fromArgument,
+      Optional<String> toArgument,
       List<PlanReport.Snapshot> snapshots,
       PlanWarnings warnings) {}
 
@@ -58,28 +58,29 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
             arguments.window(),
             inputs.warnings().addTo(plan()),
             downtime,
-            plannedRun.selection().excluded().stream().sorted().toList(),
+            plannedRun.selection().excludedPaths().stream().sorted().toList(),
             Suggestions.of(
                 // A run's printed command sets its cluster only for itself.
                 arguments.revertsRun().orElse(false)
-                    ? inputs.access().commands().withExplicitCluster()
-                    : inputs.access().commands(),
-                SuggestedUndo.of(arguments, inputs.from(), inputs.to(), exclusionsAtPrompt()),
+                    ? inputs.access().commandRenderer().withExplicitCluster()
+                    : inputs.access().commandRenderer(),
+                SuggestedUndo.of(
+                    arguments, inputs.fromArgument(), inputs.toArgument(), exclusionsAtPrompt()),
                 plannedRun.differingPaths(),
                 /* canSuggestInteractiveUndo= */ false))
-        .withHints(hints());
+        .withAddedHints(hints());
   }
 
   private List<Hint> hints() {
     List<Hint> hints = new ArrayList<>();
-    VaultCommands vault = new VaultCommands(inputs.target().address());
+    VaultCommands vaultCommands = new VaultCommands(inputs.target().address());
     for (FormerVersion version : plannedRun.versionsAtStart()) {
-      vault
-          .rollback(version.namespace(), version.secret(), version.number())
+      vaultCommands
+          .rollbackLine(version.namespace(), version.secretPath(), version.number())
           .ifPresent(command ->
               hints.add(
                   Hint.of(
-                      version.secret(),
+                      version.secretPath(),
                       "Version %d was current at your start time. To get that value instead, exclude this path, and run this, which doesn't ask:%s"
                           .formatted(version.number(), command))));
     }
@@ -96,10 +97,10 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
   }
 
   private Exclusions exclusionsAtPrompt() throws IOException {
-    Set<FullPath> leftOut = plannedRun.selection().leftOut().all();
-    return plannedRun.canExclude(leftOut)
-        ? Exclusions.of(leftOut, Set.of())
-        : Exclusions.of(Set.of(), leftOut);
+    Set<FullPath> leftOutPaths = plannedRun.selection().pathsLeftOut().all();
+    return plannedRun.canExclude(leftOutPaths)
+        ? Exclusions.of(leftOutPaths, Set.of())
+        : Exclusions.of(Set.of(), leftOutPaths);
   }
 
   @Override
@@ -109,36 +110,36 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
 
   @Override
   public Approval approval(PauseOptions options) {
-    return new Approval(false, Optional.of(plannedRun.target()));
+    return new Approval(false, Optional.of(plannedRun.targetCluster()));
   }
 
   @Override
   public Optional<TemporarySnapshot> sourceSnapshot() {
-    return Optional.of(inputs.file());
+    return Optional.of(inputs.fromSnapshotFile());
   }
 
   @Override
-  public ReviewableRun leavingOut(PathsLeftOut paths) throws IOException, InterruptedException {
-    return new ReviewableUndo(inputs, arguments, plannedRun.leavingOut(paths));
+  public ReviewableRun replanWithout(PathsLeftOut paths) throws IOException, InterruptedException {
+    return new ReviewableUndo(inputs, arguments, plannedRun.replanWithout(paths));
   }
 
   @Override
   public ReviewableRun excluding(FullPath path) throws IOException, InterruptedException {
-    UndoArguments narrowed = arguments.excluding(path);
+    UndoArguments narrowedArguments = arguments.excluding(path);
     return new ReviewableUndo(
         inputs,
-        narrowed,
-        plannedRun.withSelection(narrowed.toSelection(inputs.target().namespace())));
+        narrowedArguments,
+        plannedRun.replanWithSelection(narrowedArguments.toSelection(inputs.target().namespace())));
   }
 
   @Override
-  public RunResult conclude(RunResult ofWrites) throws IOException, InterruptedException {
+  public RunResult conclude(RunResult writeResult) throws IOException, InterruptedException {
     inputs
         .access()
         .context()
         .print(
             TextKind.PROGRESS,
             "Comparing the cluster with the FROM snapshot to verify the result.");
-    return plannedRun.conclude(ofWrites);
+    return plannedRun.conclude(writeResult);
   }
 }

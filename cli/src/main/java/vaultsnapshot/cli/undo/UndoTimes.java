@@ -39,12 +39,12 @@ record UndoTimes(
             : SnapshotGap.of(typedTo.orElseThrow(), toSnapshot.get());
     Optional<Instant> start = TimeConverter.parseDateTime(typedFrom);
     if (start.isPresent()
-        && gap.filter(end -> end.requestedTime().isBefore(start.get())).isPresent()) {
+        && gap.filter(endGap -> endGap.requestedTime().isBefore(start.get())).isPresent()) {
       throw new InvalidInputException(
           "Invalid arguments", "FROM is later than TO. Specify the time before the incident first");
     }
     UndoTimes times = new UndoTimes(typedFrom, fromSnapshot, typedTo, toSnapshot, gap);
-    if (gap.isEmpty() && times.selectsOneSnapshot()) {
+    if (gap.isEmpty() && times.selectsSameSnapshot()) {
       throw new InvalidInputException(
           "Invalid arguments",
           "FROM and TO select the same snapshot, %s, so nothing differs. Specify one snapshot from before the incident and one from after it. 'vault-snapshot list%s' shows them"
@@ -55,7 +55,7 @@ record UndoTimes(
     return times;
   }
 
-  boolean selectsOneSnapshot() {
+  boolean selectsSameSnapshot() {
     return toSnapshot.map(SelectedSnapshot::location).equals(Optional.of(fromSnapshot.location()));
   }
 }

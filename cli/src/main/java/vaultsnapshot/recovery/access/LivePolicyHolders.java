@@ -28,7 +28,7 @@ public final class LivePolicyHolders {
   private final PolicyHolders holders = new PolicyHolders();
 
   /** Maps the API path of each item that can attach policies to its path relative to its mount. */
-  private final Map<String, String> names = new TreeMap<>();
+  private final Map<String, String> holderNamesByPath = new TreeMap<>();
 
   private LivePolicyHolders(DataApi api) {
     this.api = api;
@@ -39,45 +39,47 @@ public final class LivePolicyHolders {
    * something, the counts are marked as incomplete instead of failing.
    */
   public static PolicyHolders read(DataApi api) throws IOException, InterruptedException {
-    LivePolicyHolders live = new LivePolicyHolders(api);
-    live.listAll();
-    if (live.names.size() > MAX_HOLDERS) {
-      live.holders.markIncomplete(AccessChange.IncompleteReason.NEEDS_SNAPSHOT);
-      return live.holders;
+    LivePolicyHolders counter = new LivePolicyHolders(api);
+    counter.collectAllHolders();
+    if (counter.holderNamesByPath.size() > MAX_HOLDERS) {
+      counter.holders.markIncomplete(AccessChange.IncompleteReason.NEEDS_SNAPSHOT);
+      return counter.holders;
     }
     ParallelCalls.run(calls -> {
-      for (Map.Entry<String, String> holder : live.names.entrySet()) {
-        calls.add(() -> live.holders.add(holder.getValue(), live.read(holder.getKey())));
+      for (Map.Entry<String, String> holder : counter.holderNamesByPath.entrySet()) {
+        calls.add(() ->
+            counter.holders.add(holder.getValue(), counter.readOrMarkIncomplete(holder.getKey())));
       }
     });
-    return live.holders;
+    return counter.holders;
   }
 
-  private void listAll() throws IOException, InterruptedException {
-    JsonObject methods = read("sys/auth");
-    for (String path : methods.keySet()) {
-      String type = Json.text(Json.objectOrEmpty(methods, path), "type").orElse("");
+  private void collectAllHolders() throws IOException, InterruptedException {
+    JsonObject authMethods = readOrMarkIncomplete("sys/auth");
+    for (String path : authMethods.keySet()) {
+      String type = Json.text(Json.objectOrEmpty(authMethods, path), "type").orElse("");
       Optional<AuthKind> kind = AuthKind.of(type);
       if (kind.isEmpty()) {
         holders.markIncomplete(AccessChange.IncompleteReason.NEEDS_SNAPSHOT);
         continue;
       }
       String mount = "auth/" + path;
-      list(mount, kind.get().loginItemPrefixes());
-      list(mount, kind.get().mappingPrefixes());
-      kind.get().configPaths().forEach(config -> names.put(mount + config, config));
+      collectHolders(mount, kind.get().loginItemPrefixes());
+      collectHolders(mount, kind.get().mappingPrefixes());
+      kind.get().configPaths().forEach(config -> holderNamesByPath.put(mount + config, config));
     }
-    list("identity/", List.of("entity/id/", "group/id/"));
+    collectHolders("identity/", List.of("entity/id/", "group/id/"));
   }
 
-  private void list(String mount, List<String> prefixes) throws IOException, InterruptedException {
+  private void collectHolders(String mount, List<String> prefixes)
+      throws IOException, InterruptedException {
     for (String prefix : prefixes) {
       runOrMarkIncomplete(() -> api.list(mount + prefix), List.of())
-          .forEach(name -> names.put(mount + prefix + name, prefix + name));
+          .forEach(name -> holderNamesByPath.put(mount + prefix + name, prefix + name));
     }
   }
 
-  private JsonObject read(String path) throws IOException, InterruptedException {
+  private JsonObject readOrMarkIncomplete(String path) throws IOException, InterruptedException {
     try {
       return runOrMarkIncomplete(() -> api.read(path).orElse(Json.of()), Json.of());
     } catch (VaultException failure) {
@@ -91,12 +93,12 @@ public final class LivePolicyHolders {
     }
   }
 
-  private <T> T runOrMarkIncomplete(Task<T> request, T nothing)
+  private <T> T runOrMarkIncomplete(Task<T> request, T fallback)
       throws IOException, InterruptedException {
-    Optional<T> answer = Task.runOrEmptyOnPermanentFailure(request);
-    if (answer.isEmpty()) {
+    Optional<T> response = Task.runOrEmptyOnPermanentFailure(request);
+    if (response.isEmpty()) {
       holders.markIncomplete(AccessChange.IncompleteReason.PERMISSION_DENIED);
     }
-    return answer.orElse(nothing);
+    return response.orElse(fallback);
   }
 }

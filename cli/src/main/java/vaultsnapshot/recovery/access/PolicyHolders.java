@@ -24,37 +24,40 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
 /** Counts the users, roles, entities and groups that have each policy of a namespace. */
 public final class PolicyHolders {
-  private static final List<String> FIELDS = AuthKind.policyFields();
+  private static final List<String> POLICY_FIELDS = AuthKind.allPolicyFields();
 
   /** For each policy, how many users, roles, entities and so on have it, by kind. */
-  private final Map<PolicyName, Map<String, Integer>> counts = new HashMap<>();
+  private final Map<PolicyName, Map<String, Integer>> countsByPolicy = new HashMap<>();
 
   /** The reason why the counts are incomplete; empty if they are complete. */
-  private Optional<AccessChange.IncompleteReason> gap = Optional.empty();
+  private Optional<AccessChange.IncompleteReason> incompleteReason = Optional.empty();
 
   PolicyHolders() {}
 
   /** Counts who has each policy of a namespace, using a fresh snapshot of the running cluster. */
-  public static PolicyHolders countIn(SnapshotMounts current, String namespace) throws IOException {
+  public static PolicyHolders countIn(SnapshotMounts currentMounts, String namespace)
+      throws IOException {
     PolicyHolders holders = new PolicyHolders();
-    if (current.namespace(namespace).isEmpty()) {
+    if (currentMounts.namespace(namespace).isEmpty()) {
       return holders;
     }
     List<String> prefixes =
         new ArrayList<>(
-            List.of(current.storagePrefixOf(current.systemMount(namespace)) + "token/roles/"));
-    for (NamespacedMount mount : current.all()) {
+            List.of(
+                currentMounts.storagePrefixOf(currentMounts.systemMount(namespace))
+                    + "token/roles/"));
+    for (NamespacedMount mount : currentMounts.all()) {
       if (mount.namespace().equals(namespace) && mount.entry().isAuthMethod()) {
-        prefixes.add(current.storagePrefixOf(mount));
+        prefixes.add(currentMounts.storagePrefixOf(mount));
       } else if (mount.namespace().equals(namespace)
           && mount.entry().typeWithoutNsPrefix().equals("identity")) {
-        IdentityStore.read(current.snapshot(), current.storagePrefixOf(mount))
+        IdentityStore.read(currentMounts.snapshot(), currentMounts.storagePrefixOf(mount))
             .all()
             .forEach(identity -> holders.add(identity.path(), identity.settings()));
       }
     }
-    StorageKeyParser keyParser = new StorageKeyParser(current.snapshot());
-    current
+    StorageKeyParser keyParser = new StorageKeyParser(currentMounts.snapshot());
+    currentMounts
         .snapshot()
         .scan(
             prefixes,
@@ -75,15 +78,15 @@ public final class PolicyHolders {
    * @param name its path below its auth method, or below {@code identity/}
    */
   synchronized void add(String name, JsonObject fields) {
-    FIELDS.stream()
+    POLICY_FIELDS.stream()
         .flatMap(field ->
-            fields.get(field) instanceof JsonPrimitive list
-                ? Stream.of(list.getAsString().split(",", -1))
+            fields.get(field) instanceof JsonPrimitive commaSeparatedNames
+                ? Stream.of(commaSeparatedNames.getAsString().split(",", -1))
                 : Json.texts(fields, field).stream())
         .map(PolicyName::new)
         .distinct()
         .forEach(policy ->
-            counts
+            countsByPolicy
                 .computeIfAbsent(policy, _ -> new TreeMap<>())
                 .merge(kindOf(name), 1, Integer::sum));
   }
@@ -99,12 +102,14 @@ public final class PolicyHolders {
   }
 
   synchronized void markIncomplete(AccessChange.IncompleteReason reason) {
-    gap = Optional.of(reason);
+    incompleteReason = Optional.of(reason);
   }
 
   synchronized AccessChange.Attachments attachmentsOf(String policy) {
     return new AccessChange.Attachments(
-        counts.getOrDefault(new PolicyName(policy), Map.of()),
-        policy.equals("default") ? Optional.of(AccessChange.IncompleteReason.DEFAULT_POLICY) : gap);
+        countsByPolicy.getOrDefault(new PolicyName(policy), Map.of()),
+        policy.equals("default")
+            ? Optional.of(AccessChange.IncompleteReason.DEFAULT_POLICY)
+            : incompleteReason);
   }
 }

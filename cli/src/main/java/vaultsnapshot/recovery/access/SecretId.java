@@ -40,7 +40,7 @@ public record SecretId(String role, String accessor, String metadata, String cre
       return List.of();
     }
     StorageKeyParser keyParser = new StorageKeyParser(snapshot);
-    Map<String, String> roles = new HashMap<>();
+    Map<String, String> rolePathsByPrefix = new HashMap<>();
     List<ItemPart> stored = new ArrayList<>();
     snapshot.scan(
         prefixes,
@@ -48,7 +48,7 @@ public record SecretId(String role, String accessor, String metadata, String cre
           ParsedStorageKey parsedKey = keyParser.parse(key);
           if (parsedKey.type().form() == RecordType.Form.APP_ROLE) {
             ItemPart role = RecordReader.read(parsedKey, content.read(), now).getFirst();
-            role.secretIdPrefix().ifPresent(prefix -> roles.put(prefix, role.path()));
+            role.secretIdPrefix().ifPresent(prefix -> rolePathsByPrefix.put(prefix, role.path()));
           } else if (parsedKey.type().form() == RecordType.Form.SECRET_ID && isWanted.test(key)) {
             stored.add(RecordReader.read(parsedKey, content.read(), now).getFirst());
           }
@@ -56,7 +56,7 @@ public record SecretId(String role, String accessor, String metadata, String cre
     return stored.stream()
         .filter(secretId -> !hasExpired(secretId, now))
         .flatMap(secretId ->
-            Optional.ofNullable(roles.get(secretId.parsedKey().secretIdPrefix()))
+            Optional.ofNullable(rolePathsByPrefix.get(secretId.parsedKey().secretIdPrefix()))
                 .map(role -> of(role, secretId.fields()))
                 .stream())
         .sorted(Comparator.comparing(SecretId::createdAt))
@@ -83,7 +83,7 @@ public record SecretId(String role, String accessor, String metadata, String cre
   public static boolean hasExpired(ItemPart secretId, Instant now) {
     return Json.text(secretId.fields(), "expiration_time")
         .map(Instant::parse)
-        .filter(end -> end.isAfter(Instant.EPOCH) && end.isBefore(now))
+        .filter(expiry -> expiry.isAfter(Instant.EPOCH) && expiry.isBefore(now))
         .isPresent();
   }
 }

@@ -10,12 +10,12 @@ import java.util.stream.Stream;
  * The ways in which a write can give someone more access. {@code WriteOrder} uses them to find the
  * grants that must wait for a removal of access.
  *
- * @param attached the policies that the write can attach to someone, and the IDs of the groups to
- *     which it can add members
- * @param widened the policies, and the IDs of the entities and groups, that can grant more rights
- *     after the write
+ * @param attachedNames the policies that the write can attach to someone, and the IDs of the groups
+ *     to which it can add members
+ * @param widenedNames the policies, and the IDs of the entities and groups, that can grant more
+ *     rights after the write
  */
-public record AccessGain(Set<String> attached, Set<String> widened) {
+public record AccessGain(Set<String> attachedNames, Set<String> widenedNames) {
   private static final String ANY = "*";
   public static final AccessGain NONE = new AccessGain(Set.of(), Set.of());
 
@@ -29,14 +29,15 @@ public record AccessGain(Set<String> attached, Set<String> widened) {
     return new AccessGain(policies, Set.of());
   }
 
-  public AccessGain withWidened(Collection<String> more) {
+  public AccessGain withWidened(Collection<String> addedNames) {
     return new AccessGain(
-        attached, Stream.concat(widened.stream(), more.stream()).collect(Collectors.toSet()));
+        attachedNames,
+        Stream.concat(widenedNames.stream(), addedNames.stream()).collect(Collectors.toSet()));
   }
 
   boolean overlaps(AccessGain other) {
-    return (attached.contains(ANY) && !other.attached.isEmpty())
-        || !Collections.disjoint(attached, other.attached)
-        || !Collections.disjoint(widened, other.widened);
+    return (attachedNames.contains(ANY) && !other.attachedNames.isEmpty())
+        || !Collections.disjoint(attachedNames, other.attachedNames)
+        || !Collections.disjoint(widenedNames, other.widenedNames);
   }
 }

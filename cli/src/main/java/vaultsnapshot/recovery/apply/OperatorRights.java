@@ -12,7 +12,7 @@ public interface OperatorRights {
    * Returns all steps, with {@link WriteStep#isDenied} set on those for which the token lacks a
    * permission. A step that is only partly denied may be split in two.
    */
-  List<WriteStep> markDenied(List<WriteStep> steps) throws IOException, InterruptedException;
+  List<WriteStep> markDeniedSteps(List<WriteStep> steps) throws IOException, InterruptedException;
 
-  PolicySources sources() throws IOException, InterruptedException;
+  PolicySources readPolicySources() throws IOException, InterruptedException;
 }

@@ -27,35 +27,35 @@ final class PathOutcomes {
    * For each item path that isn't completely written yet, the number of its steps that still have
    * to succeed.
    */
-  private final Map<FullPath, Integer> remainingSteps = new HashMap<>();
+  private final Map<FullPath, Integer> remainingStepCounts = new HashMap<>();
 
-  private final List<FullPath> written = new ArrayList<>();
+  private final List<FullPath> writtenPaths = new ArrayList<>();
   private final Map<FullPath, Note> failures = new HashMap<>();
   private final Map<FullPath, ItemProblem> explanations = new HashMap<>();
   private final Map<FullPath, Advice> adviceByPath = new HashMap<>();
 
   /** The paths at which a write is known to have had an effect. */
-  private final Set<FullPath> touched = new HashSet<>();
+  private final Set<FullPath> touchedPaths = new HashSet<>();
 
   /** For each path, the number of sent requests whose effect hasn't been confirmed by a read. */
-  private final Map<FullPath, Integer> unverified = new HashMap<>();
+  private final Map<FullPath, Integer> unverifiedWriteCounts = new HashMap<>();
 
   private final List<Skip> skips = new ArrayList<>();
-  private boolean hasSent;
+  private boolean hasSentWrite;
 
   /** For each path, the number of sent writes that Vault hasn't refused. */
-  private final Map<FullPath, Integer> possiblyAppliedWrites = new HashMap<>();
+  private final Map<FullPath, Integer> possiblyAppliedWriteCounts = new HashMap<>();
 
-  record Advice(Note note, boolean evenIfUntouched) {}
+  record Advice(Note note, boolean appliesIfUntouched) {}
 
   PathOutcomes(List<WriteStep> steps, IntConsumer progress) {
     this.progress = progress;
     steps.forEach(
-        step -> step.paths().forEach(path -> remainingSteps.merge(path, 1, Integer::sum)));
+        step -> step.paths().forEach(path -> remainingStepCounts.merge(path, 1, Integer::sum)));
   }
 
-  synchronized boolean hasSent() {
-    return hasSent;
+  synchronized boolean hasSentWrite() {
+    return hasSentWrite;
   }
 
   /**
@@ -63,34 +63,34 @@ final class PathOutcomes {
    * possibly applied.
    */
   synchronized void markSending(List<FullPath> paths) {
-    hasSent = true;
-    paths.forEach(path -> unverified.merge(path, 1, Integer::sum));
-    paths.forEach(path -> possiblyAppliedWrites.merge(path, 1, Integer::sum));
+    hasSentWrite = true;
+    paths.forEach(path -> unverifiedWriteCounts.merge(path, 1, Integer::sum));
+    paths.forEach(path -> possiblyAppliedWriteCounts.merge(path, 1, Integer::sum));
   }
 
   /** Records that Vault refused a write, so it no longer counts as possibly applied. */
   synchronized void markRefused(List<FullPath> paths) {
-    paths.forEach(path -> countDown(possiblyAppliedWrites, path));
+    paths.forEach(path -> countDown(possiblyAppliedWriteCounts, path));
   }
 
-  synchronized Set<FullPath> possiblyWritten() {
-    return Set.copyOf(possiblyAppliedWrites.keySet());
+  synchronized Set<FullPath> possiblyWrittenPaths() {
+    return Set.copyOf(possiblyAppliedWriteCounts.keySet());
   }
 
   /** Records that the effect of a write is known, so it no longer counts as unverified. */
   synchronized void markVerified(List<FullPath> paths, boolean hasEffect) {
-    paths.forEach(path -> countDown(unverified, path));
+    paths.forEach(path -> countDown(unverifiedWriteCounts, path));
     if (hasEffect) {
-      touched.addAll(paths);
+      touchedPaths.addAll(paths);
     }
   }
 
-  synchronized void succeed(List<FullPath> paths) {
+  synchronized void markStepSucceeded(List<FullPath> paths) {
     for (FullPath path : paths) {
-      countDown(remainingSteps, path);
-      if (!remainingSteps.containsKey(path)) {
-        written.add(path);
-        progress.accept(written.size());
+      countDown(remainingStepCounts, path);
+      if (!remainingStepCounts.containsKey(path)) {
+        writtenPaths.add(path);
+        progress.accept(writtenPaths.size());
       }
     }
   }
@@ -104,7 +104,7 @@ final class PathOutcomes {
    * Records why the paths have failed. Only a path's first reason is kept, because later failures
    * are its consequences.
    */
-  synchronized void fail(Collection<FullPath> paths, Note reason) {
+  synchronized void markFailed(Collection<FullPath> paths, Note reason) {
     paths.forEach(path -> failures.putIfAbsent(path, reason));
   }
 
@@ -137,22 +137,22 @@ final class PathOutcomes {
   }
 
   synchronized RunResult result() {
-    List<Skip> remaining = new ArrayList<>(skips);
-    for (FullPath path : remainingSteps.keySet()) {
-      remaining.add(new Skip(path, Skip.Category.FAILED, reasonsOf(path)));
+    List<Skip> allSkips = new ArrayList<>(skips);
+    for (FullPath path : remainingStepCounts.keySet()) {
+      allSkips.add(new Skip(path, Skip.Category.FAILED, reasonsOf(path)));
     }
-    return RunResult.of(written, remaining, List.of());
+    return RunResult.of(writtenPaths, allSkips, List.of());
   }
 
   private List<Note> reasonsOf(FullPath path) {
     ItemProblem state =
-        unverified.containsKey(path)
+        unverifiedWriteCounts.containsKey(path)
             ? ItemProblem.STATE_UNKNOWN
-            : touched.contains(path) ? ItemProblem.PARTLY_WRITTEN : ItemProblem.UNTOUCHED;
+            : touchedPaths.contains(path) ? ItemProblem.PARTLY_WRITTEN : ItemProblem.UNTOUCHED;
     Optional<ItemProblem> explanation = Optional.ofNullable(explanations.get(path));
     Optional<Note> advice =
         Optional.ofNullable(adviceByPath.get(path))
-            .filter(each -> each.evenIfUntouched() || state != ItemProblem.UNTOUCHED)
+            .filter(pathAdvice -> pathAdvice.appliesIfUntouched() || state != ItemProblem.UNTOUCHED)
             // A remedy overwrites or deletes the item, which would lose the other version.
             .filter(_ -> !explanation.equals(Optional.of(ItemProblem.WRITTEN_MEANWHILE)))
             .map(Advice::note);

@@ -18,7 +18,7 @@ public interface PlannedRun<R> extends Replannable<R> {
    * Returns the plan of the pause, if one is needed. The first call runs its preflight checks
    * against the cluster.
    */
-  Optional<PausePlan> pause() throws IOException, InterruptedException;
+  Optional<PausePlan> planPauseOnce() throws IOException, InterruptedException;
 
   /**
    * Returns the older snapshot, from which the data is recovered, unless it comes from the cluster
@@ -36,7 +36,7 @@ public interface PlannedRun<R> extends Replannable<R> {
    * Returns the command's final result. {@code recover} adds the items that the plan has skipped,
    * and {@code undo} verifies the writes against a fresh snapshot.
    *
-   * @param ofWrites the result of the {@code PlanRunner}
+   * @param writeResult the result of the {@code PlanRunner}
    */
-  RunResult conclude(RunResult ofWrites) throws IOException, InterruptedException;
+  RunResult conclude(RunResult writeResult) throws IOException, InterruptedException;
 }

@@ -14,77 +14,86 @@ import java.util.Set;
  * is used to predict whether a plan locks the operator out. Policy texts aren't evaluated, so a
  * lockout is only certain once no policy but {@code default} is left.
  *
- * @param policies the policy names of the operator's entity and groups, by entity or group ID. An
- *     entity or group that couldn't be read is missing
- * @param parents the IDs of the groups of which each entity and group is a direct member, by entity
- *     or group ID
+ * @param policiesByIdentity the policy names of the operator's entity and groups, by entity or
+ *     group ID. An entity or group that couldn't be read is missing
+ * @param parentGroupsByIdentity the IDs of the groups of which each entity and group is a direct
+ *     member, by entity or group ID
  */
 public record PolicySources(
     List<String> tokenPolicies,
     String entityId,
-    Map<String, Set<String>> policies,
-    Map<String, Set<String>> parents) {
+    Map<String, Set<String>> policiesByIdentity,
+    Map<String, Set<String>> parentGroupsByIdentity) {
   public static final PolicySources UNKNOWN = new PolicySources(List.of(), "", Map.of(), Map.of());
 
   /**
    * Returns the step after which the operator's token has no policy left but {@code default}.
    * Returns empty if there is none, or if it is the final step and so harmless.
    */
-  Optional<WriteStep> findLockout(List<WriteStep> ordered) {
-    if (!mayHaveRights()) {
+  Optional<WriteStep> findLockoutStep(List<WriteStep> orderedSteps) {
+    if (!mayHaveNonDefaultPolicy()) {
       // The token has only the default policy to begin with. That policy stays attached, so no step
       // can lock the token out.
       return Optional.empty();
     }
-    PolicySources current = this;
-    for (int i = 0; i < ordered.size() - 1; i++) {
-      for (OperatorAccessChange change : ordered.get(i).operatorChanges()) {
-        current = current.afterChange(change);
+    PolicySources sources = this;
+    for (int i = 0; i < orderedSteps.size() - 1; i++) {
+      for (OperatorAccessChange change : orderedSteps.get(i).operatorChanges()) {
+        sources = sources.withChange(change);
       }
-      if (!current.mayHaveRights()) {
-        return Optional.of(ordered.get(i));
+      if (!sources.mayHaveNonDefaultPolicy()) {
+        return Optional.of(orderedSteps.get(i));
       }
     }
     return Optional.empty();
   }
 
-  private PolicySources afterChange(OperatorAccessChange change) {
+  private PolicySources withChange(OperatorAccessChange change) {
     return switch (change.kind()) {
       case GAINS_POLICY, LOSES_POLICY ->
-          new PolicySources(tokenPolicies, entityId, apply(change, policies), parents);
+          new PolicySources(
+              tokenPolicies,
+              entityId,
+              applyToCopy(change, policiesByIdentity),
+              parentGroupsByIdentity);
       case JOINS_GROUP, LEAVES_GROUP ->
-          new PolicySources(tokenPolicies, entityId, policies, apply(change, parents));
+          new PolicySources(
+              tokenPolicies,
+              entityId,
+              policiesByIdentity,
+              applyToCopy(change, parentGroupsByIdentity));
     };
   }
 
-  private static Map<String, Set<String>> apply(
-      OperatorAccessChange change, Map<String, Set<String>> before) {
-    Set<String> targets = new HashSet<>(before.getOrDefault(change.identityId(), Set.of()));
+  private static Map<String, Set<String>> applyToCopy(
+      OperatorAccessChange change, Map<String, Set<String>> setsBefore) {
+    Set<String> policiesOrGroups =
+        new HashSet<>(setsBefore.getOrDefault(change.identityId(), Set.of()));
     if (change.isGain()) {
-      targets.add(change.policyOrGroup());
+      policiesOrGroups.add(change.policyOrGroup());
     } else {
-      targets.remove(change.policyOrGroup());
+      policiesOrGroups.remove(change.policyOrGroup());
     }
-    Map<String, Set<String>> after = new HashMap<>(before);
-    after.replace(change.identityId(), targets);
-    return after;
+    Map<String, Set<String>> setsAfter = new HashMap<>(setsBefore);
+    setsAfter.replace(change.identityId(), policiesOrGroups);
+    return setsAfter;
   }
 
-  private boolean mayHaveRights() {
-    Set<String> held = new HashSet<>(tokenPolicies);
-    Set<String> seen = new HashSet<>();
-    Deque<String> open = new ArrayDeque<>(List.of(entityId));
-    while (!open.isEmpty()) {
-      String id = open.remove();
-      if (!policies.containsKey(id)) {
+  private boolean mayHaveNonDefaultPolicy() {
+    Set<String> policyNames = new HashSet<>(tokenPolicies);
+    Set<String> visitedIds = new HashSet<>();
+    Deque<String> idsToVisit = new ArrayDeque<>(List.of(entityId));
+    while (!idsToVisit.isEmpty()) {
+      String id = idsToVisit.remove();
+      if (!policiesByIdentity.containsKey(id)) {
         return true;
       }
-      if (seen.add(id)) {
-        held.addAll(policies.get(id));
-        open.addAll(parents.getOrDefault(id, Set.of()));
+      if (visitedIds.add(id)) {
+        policyNames.addAll(policiesByIdentity.get(id));
+        idsToVisit.addAll(parentGroupsByIdentity.getOrDefault(id, Set.of()));
       }
     }
-    held.remove("default");
-    return !held.isEmpty();
+    policyNames.remove("default");
+    return !policyNames.isEmpty();
   }
 }

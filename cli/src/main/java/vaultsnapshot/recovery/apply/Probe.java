@@ -60,7 +60,7 @@ public interface Probe {
    * Returns a probe for a request whose effect can't be read through Vault's API. The request is
    * always sent, and counts as done if Vault accepts it. After an error, its effect is unknown.
    */
-  static Probe unverifiable(IoRunnable request) {
+  static Probe ofUnverifiableRequest(IoRunnable request) {
     AtomicBoolean isSent = new AtomicBoolean();
     return withoutReadBack(() -> {
       if (isSent.getAndSet(true)) {

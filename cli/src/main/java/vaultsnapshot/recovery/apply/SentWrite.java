@@ -8,31 +8,31 @@ import vaultsnapshot.vault.WriteTracker;
 /**
  * An item's write after it was sent, and what its responses prove. A write can consist of several
  * requests, and an error doesn't show that none of them took effect. So most conclusions also need
- * {@code after}, the item's state when it was read back.
+ * {@code stateAfter}, the item's state when it was read back.
  *
  * @param error the failure that ended the write; empty if it succeeded
- * @param requests what became of the write's requests
+ * @param tracker what became of the write's requests
  */
-record SentWrite(Optional<ExplainedException> error, WriteTracker requests) {
+record SentWrite(Optional<ExplainedException> error, WriteTracker tracker) {
 
   /** Returns whether Vault accepted the whole write, or a request before the one that failed. */
-  boolean wasAccepted() {
-    return error.isEmpty() || requests.anyAccepted();
+  boolean wasAnyRequestAccepted() {
+    return error.isEmpty() || tracker.hasAcceptedWrite();
   }
 
   /** Returns whether a request may take effect although it failed, as after a timeout. */
-  boolean mayLandLate() {
-    return requests.anyUnknown() || error.filter(ExplainedException::canRetry).isPresent();
+  boolean mayTakeEffectLater() {
+    return tracker.hasUnknownOutcome() || error.filter(ExplainedException::canRetry).isPresent();
   }
 
   /** Returns whether the item's state settles what this write did to it. */
-  boolean isEffectKnown(Probe.ItemState after) {
-    return switch (after) {
+  boolean isEffectKnown(Probe.ItemState stateAfter) {
+    return switch (stateAfter) {
       case Probe.Done _ -> true;
       // The old state can come from a lagging standby, or precede a write that is on its way.
-      case Probe.Pending _ -> !wasAccepted() && !requests.anyInFlight();
+      case Probe.Pending _ -> !wasAnyRequestAccepted() && !tracker.mayHaveWriteInFlight();
       // If a proxy sent the write twice, check-and-set may have refused only the second one.
-      case Probe.Changed _ -> wasAccepted() || !requests.anyCasConflict();
+      case Probe.Changed _ -> wasAnyRequestAccepted() || !tracker.hasCasConflict();
     };
   }
 
@@ -40,23 +40,23 @@ record SentWrite(Optional<ExplainedException> error, WriteTracker requests) {
    * Returns whether nothing of this failed write was applied. After Vault's refusal, such as a
    * failed check-and-set, any change of the item is someone else's.
    */
-  boolean wasRefused(Probe.ItemState after) {
-    if (wasAccepted()) {
+  boolean wasRefused(Probe.ItemState stateAfter) {
+    if (wasAnyRequestAccepted()) {
       return false;
     }
-    if (!mayLandLate()) {
+    if (!mayTakeEffectLater()) {
       return true;
     }
     // A gateway may have blocked only Vault's response, so the item must still have its old state.
-    return requests.wasRefusedByGateway() && after instanceof Probe.Pending;
+    return tracker.wasRefusedByGateway() && stateAfter instanceof Probe.Pending;
   }
 
   /** Returns what the user should know about this failed write, besides its error. */
-  Optional<ItemProblem> explainFailure(Probe.ItemState after) {
-    if (requests.anyInFlight()) {
+  Optional<ItemProblem> findExtraProblem(Probe.ItemState stateAfter) {
+    if (tracker.mayHaveWriteInFlight()) {
       return Optional.of(ItemProblem.MAY_STILL_ARRIVE);
     }
-    if (requests.anyCasConflict() && after instanceof Probe.Changed) {
+    if (tracker.hasCasConflict() && stateAfter instanceof Probe.Changed) {
       return Optional.of(ItemProblem.WRITTEN_MEANWHILE);
     }
     return Optional.empty();

@@ -26,7 +26,7 @@ public final class StepWriter {
    * How long to wait for a write to become visible. An OpenBao standby serves reads itself, and
    * shows a write only a moment later.
    */
-  public static final Duration STANDBY_DELAY = Duration.ofSeconds(2);
+  public static final Duration MAX_STANDBY_LAG = Duration.ofSeconds(2);
 
   /**
    * The number of failed items after which the runner no longer waits to see whether a write that
@@ -36,26 +36,26 @@ public final class StepWriter {
   private static final int MAX_FAILURES_TO_WAIT_FOR = 20;
 
   private final List<FullPath> paths;
-  private final Set<FullPath> allowed;
-  private final Set<FullPath> succeeded = ConcurrentHashMap.newKeySet();
+  private final Set<FullPath> allowedPaths;
+  private final Set<FullPath> succeededPaths = ConcurrentHashMap.newKeySet();
   private final PathOutcomes outcomes;
   private final IoRunnable ping;
-  private final PollingClock polling;
+  private final PollingClock pollingClock;
 
-  StepWriter(WriteStep step, PathOutcomes outcomes, IoRunnable ping, PollingClock polling) {
+  StepWriter(WriteStep step, PathOutcomes outcomes, IoRunnable ping, PollingClock pollingClock) {
     this.paths = step.paths();
-    this.allowed = new HashSet<>(paths);
+    this.allowedPaths = new HashSet<>(paths);
     this.outcomes = outcomes;
     this.ping = ping;
-    this.polling = polling;
+    this.pollingClock = pollingClock;
   }
 
   /**
    * Performs a single write that covers all of the step's changes. Returns whether it has
    * succeeded.
    */
-  public boolean attempt(Probe probe) throws IOException, InterruptedException {
-    return attempt(paths, probe);
+  public boolean tryWrite(Probe probe) throws IOException, InterruptedException {
+    return tryWrite(paths, probe);
   }
 
   /**
@@ -65,23 +65,23 @@ public final class StepWriter {
    * @throws IOException if Vault no longer responds. This ends the run, so that thousands of writes
    *     don't each have to time out
    */
-  public boolean attempt(FullPath path, Probe probe) throws IOException, InterruptedException {
-    return attempt(List.of(requireListed(path)), probe);
+  public boolean tryWrite(FullPath path, Probe probe) throws IOException, InterruptedException {
+    return tryWrite(List.of(requireListed(path)), probe);
   }
 
-  private boolean attempt(List<FullPath> items, Probe probe)
+  private boolean tryWrite(List<FullPath> itemPaths, Probe probe)
       throws IOException, InterruptedException {
     try {
       switch (probe.read()) {
-        case Probe.Pending(IoRunnable write) -> writeAndReadBack(items, write, probe);
+        case Probe.Pending(IoRunnable write) -> writeAndReadBack(itemPaths, write, probe);
         case Probe.Changed _ -> throw new ChangedSincePlan();
         case Probe.Done _ -> {}
       }
-      succeeded.addAll(items);
-      outcomes.succeed(items);
+      succeededPaths.addAll(itemPaths);
+      outcomes.markStepSucceeded(itemPaths);
       return true;
     } catch (ExplainedException failure) {
-      recordFailureAndCheckForOutage(items, failure);
+      recordFailureAndCheckForOutage(itemPaths, failure);
       return false;
     }
   }
@@ -91,18 +91,18 @@ public final class StepWriter {
    *
    * @throws ExplainedException if the failure was transient, and Vault doesn't respond to a ping
    */
-  private void recordFailureAndCheckForOutage(List<FullPath> items, ExplainedException failure)
+  private void recordFailureAndCheckForOutage(List<FullPath> itemPaths, ExplainedException failure)
       throws IOException, InterruptedException {
-    String reason = WriteFailureTexts.ofRequest(failure);
+    String reason = WriteFailureTexts.requestFailureMessage(failure);
     try {
       if (failure.canRetry()) {
         ping.run();
       }
     } catch (ExplainedException outage) {
-      reason = WriteFailureTexts.ofOutage(failure);
+      reason = WriteFailureTexts.outageMessage(failure);
       throw outage;
     } finally {
-      outcomes.fail(items, ItemProblem.ERROR.note(reason));
+      outcomes.markFailed(itemPaths, ItemProblem.ERROR.note(reason));
     }
   }
 
@@ -112,73 +112,75 @@ public final class StepWriter {
    *
    * @throws ExplainedException unless the item has the wanted state
    */
-  private void writeAndReadBack(List<FullPath> items, IoRunnable write, Probe probe)
+  private void writeAndReadBack(List<FullPath> itemPaths, IoRunnable write, Probe probe)
       throws IOException, InterruptedException {
-    SentWrite sent = send(items, write);
-    Probe.ItemState after = readBack(sent, probe);
+    SentWrite sentWrite = send(itemPaths, write);
+    Probe.ItemState stateAfter = readBack(sentWrite, probe);
 
-    if (sent.isEffectKnown(after)) {
-      boolean hasLeftOldState = !(after instanceof Probe.Pending);
-      outcomes.markVerified(items, hasLeftOldState);
+    if (sentWrite.isEffectKnown(stateAfter)) {
+      boolean hasLeftOldState = !(stateAfter instanceof Probe.Pending);
+      outcomes.markVerified(itemPaths, hasLeftOldState);
     }
-    if (after instanceof Probe.Done) {
+    if (stateAfter instanceof Probe.Done) {
       return;
     }
 
-    sent.explainFailure(after).ifPresent(problem -> outcomes.addExplanation(items, problem));
-    if (sent.wasRefused(after)) {
-      outcomes.markRefused(items);
+    sentWrite
+        .findExtraProblem(stateAfter)
+        .ifPresent(problem -> outcomes.addExplanation(itemPaths, problem));
+    if (sentWrite.wasRefused(stateAfter)) {
+      outcomes.markRefused(itemPaths);
     }
-    throw sent.error().orElseGet(() -> stillDiffers(after));
+    throw sentWrite.error().orElseGet(() -> stillDiffersError(stateAfter));
   }
 
-  private SentWrite send(List<FullPath> items, IoRunnable write)
+  private SentWrite send(List<FullPath> itemPaths, IoRunnable write)
       throws IOException, InterruptedException {
-    outcomes.markSending(items);
-    WriteTracker requests = new WriteTracker();
+    outcomes.markSending(itemPaths);
+    WriteTracker tracker = new WriteTracker();
     try {
-      requests.watch(write);
+      tracker.runTracked(write);
     } catch (FollowUpFailed failure) {
       // The item itself was written, so this doesn't count as the write's error.
-      items.forEach(path -> reportNeedsRepair(path, failure.getMessage()));
+      itemPaths.forEach(path -> reportNeedsRepair(path, failure.getMessage()));
     } catch (ExplainedException failure) {
-      return new SentWrite(Optional.of(failure), requests);
+      return new SentWrite(Optional.of(failure), tracker);
     }
-    return new SentWrite(Optional.empty(), requests);
+    return new SentWrite(Optional.empty(), tracker);
   }
 
   /** Reads the item's state, after giving a standby time to show what the write may have done. */
-  private Probe.ItemState readBack(SentWrite sent, Probe probe)
+  private Probe.ItemState readBack(SentWrite sentWrite, Probe probe)
       throws IOException, InterruptedException {
     boolean waitsAfterError = outcomes.failureCount() < MAX_FAILURES_TO_WAIT_FOR;
     try {
-      if (sent.error().isEmpty() || (waitsAfterError && sent.mayLandLate())) {
+      if (sentWrite.error().isEmpty() || (waitsAfterError && sentWrite.mayTakeEffectLater())) {
         // The whole write may have worked, so wait for the wanted state.
-        if (polling.pollUntil(STANDBY_DELAY, () -> probe.read() instanceof Probe.Done)) {
+        if (pollingClock.pollUntil(MAX_STANDBY_LAG, () -> probe.read() instanceof Probe.Done)) {
           return Probe.DONE;
         }
-      } else if (waitsAfterError && sent.wasAccepted()) {
+      } else if (waitsAfterError && sentWrite.wasAnyRequestAccepted()) {
         // Only the first requests have worked, so wait for any change.
-        polling.pollUntil(STANDBY_DELAY, () -> !(probe.read() instanceof Probe.Pending));
+        pollingClock.pollUntil(MAX_STANDBY_LAG, () -> !(probe.read() instanceof Probe.Pending));
       }
       // Read once more outside the polling, which ignores errors, so that a failing read is
       // reported.
       return probe.read();
-    } catch (ExplainedException unreadable) {
-      throw sent.error().orElseGet(() -> readBackError(unreadable));
+    } catch (ExplainedException readFailure) {
+      throw sentWrite.error().orElseGet(() -> readBackError(readFailure));
     }
   }
 
-  private static ExplainedException readBackError(ExplainedException unreadable) {
+  private static ExplainedException readBackError(ExplainedException readFailure) {
     return new ExplainedException(
         "Vault accepted the write, but reading it back failed: "
-            + WriteFailureTexts.ofRequest(unreadable),
-        unreadable);
+            + WriteFailureTexts.requestFailureMessage(readFailure),
+        readFailure);
   }
 
-  private static ExplainedException stillDiffers(Probe.ItemState after) {
+  private static ExplainedException stillDiffersError(Probe.ItemState stateAfter) {
     return new ExplainedException(
-        after instanceof Probe.Changed(String explanation)
+        stateAfter instanceof Probe.Changed(String explanation)
             ? ("Vault accepted the write, but the item still differs from the snapshot. Check whether another client is changing the item, then run the command again. "
                     + explanation)
                 .strip()
@@ -190,7 +192,7 @@ public final class StepWriter {
    * some of its original paths.
    */
   public boolean includes(FullPath path) {
-    return allowed.contains(path);
+    return allowedPaths.contains(path);
   }
 
   /**
@@ -209,8 +211,8 @@ public final class StepWriter {
    * Sets the advice to show if the item's write doesn't finish, for cases that running the command
    * again wouldn't repair.
    */
-  public void setAdviceIfUnfinished(FullPath path, Note remedy) {
-    outcomes.setAdvice(requireListed(path), new PathOutcomes.Advice(remedy, true));
+  public void setAdviceIfUnfinished(FullPath path, Note advice) {
+    outcomes.setAdvice(requireListed(path), new PathOutcomes.Advice(advice, true));
   }
 
   /**
@@ -218,8 +220,8 @@ public final class StepWriter {
    * item. Unlike with {@link #setAdviceIfUnfinished}, it isn't shown for an item that is known to
    * be untouched.
    */
-  public void setAdviceIfPartlyWritten(FullPath path, Note remedy) {
-    outcomes.setAdvice(requireListed(path), new PathOutcomes.Advice(remedy, false));
+  public void setAdviceIfPartlyWritten(FullPath path, Note advice) {
+    outcomes.setAdvice(requireListed(path), new PathOutcomes.Advice(advice, false));
   }
 
   public void clearAdvice(FullPath path) {
@@ -246,11 +248,12 @@ public final class StepWriter {
   }
 
   void failRest(Note reason) {
-    outcomes.fail(paths.stream().filter(path -> !succeeded.contains(path)).toList(), reason);
+    outcomes.markFailed(
+        paths.stream().filter(path -> !succeededPaths.contains(path)).toList(), reason);
   }
 
   private FullPath requireListed(FullPath path) {
-    if (!allowed.contains(path)) {
+    if (!allowedPaths.contains(path)) {
       throw new IllegalArgumentException(
           "This step doesn't list " + Printable.escapeLine(path.text()));
     }

@@ -12,22 +12,22 @@ final class WriteFailureTexts {
   private WriteFailureTexts() {}
 
   /** Returns the message for a single failed request, which may have any cause. */
-  static String ofRequest(ExplainedException failure) {
+  static String requestFailureMessage(ExplainedException failure) {
     // An OpenBao standby without a leader still serves reads, so only its redirects show the
     // outage.
     boolean reachedNoLeader =
         failure instanceof VaultException.Redirected
             || failure instanceof VaultException.CannotServe
             || failure.getCause() instanceof ConnectException;
-    return reachedNoLeader ? ofOutage(failure) : failure.getMessage();
+    return reachedNoLeader ? outageMessage(failure) : failure.getMessage();
   }
 
   /** Returns the message for a failure after which the cluster no longer serves requests. */
-  static String ofOutage(ExplainedException failure) {
-    return failure instanceof VaultException vault
-            && vault.canRetry()
-            && !(vault instanceof VaultException.RateLimited)
-        ? vault.messageWithoutAdvice().orElse(vault.getMessage())
+  static String outageMessage(ExplainedException failure) {
+    return failure instanceof VaultException vaultFailure
+            && vaultFailure.canRetry()
+            && !(vaultFailure instanceof VaultException.RateLimited)
+        ? vaultFailure.messageWithoutAdvice().orElse(vaultFailure.getMessage())
             + ". The cluster has probably lost its leader. When it responds, run the same command again"
         : failure.getMessage();
   }

@@ -20,14 +20,14 @@ import java.util.TreeSet;
  * for this reason, because every grant depends on them.
  */
 final class WriteOrder {
-  private static final Comparator<WriteStep> ORDER =
+  private static final Comparator<WriteStep> BY_PHASE_THEN_LOCKOUT_RISK =
       Comparator.comparing(WriteStep::phase).thenComparing(step -> step.lockoutRisk().isPresent());
 
-  private final List<WriteStep> operatorGroups;
+  private final List<WriteStep> operatorGroupSteps;
   private final boolean defersAccess;
 
   private WriteOrder(List<WriteStep> steps) {
-    operatorGroups = steps.stream().filter(step -> step.phase() == Phase.OWN_GROUPS).toList();
+    operatorGroupSteps = steps.stream().filter(step -> step.phase() == Phase.OWN_GROUPS).toList();
     defersAccess =
         steps.stream()
             .filter(step -> step.isDenied() && step.changesAccess())
@@ -35,30 +35,30 @@ final class WriteOrder {
             .anyMatch(Set.of(Phase.CHECK, Phase.DATA, Phase.SYSTEM)::contains);
   }
 
-  static List<WriteStep> of(List<WriteStep> steps, PolicySources sources) {
+  static List<WriteStep> sort(List<WriteStep> steps, PolicySources sources) {
     WriteOrder order = new WriteOrder(steps);
-    List<WriteStep> sorted = new ArrayList<>(steps);
+    List<WriteStep> sortedSteps = new ArrayList<>(steps);
     // Sort once before steps are moved to later phases, so that steps that end up in the same phase
     // keep the order of their original phases.
-    sorted.sort(ORDER);
-    sorted.replaceAll(step -> step.inPhase(order.earliestPhase(step)));
-    sorted.sort(ORDER);
+    sortedSteps.sort(BY_PHASE_THEN_LOCKOUT_RISK);
+    sortedSteps.replaceAll(step -> step.withPhase(order.earliestPhase(step)));
+    sortedSteps.sort(BY_PHASE_THEN_LOCKOUT_RISK);
     // Delay the steps that could lock the operator out, starting with the last. Each moves to just
     // before the first grant that depends on it, and that grant may itself have been delayed.
-    for (int i = sorted.size() - 1; i >= 0; i--) {
-      if (sorted.get(i).lockoutRisk().isPresent()) {
-        sorted.set(i, delay(sorted.get(i), sorted));
+    for (int i = sortedSteps.size() - 1; i >= 0; i--) {
+      if (sortedSteps.get(i).lockoutRisk().isPresent()) {
+        sortedSteps.set(i, delayRiskyStep(sortedSteps.get(i), sortedSteps));
       }
     }
-    sorted.sort(ORDER);
+    sortedSteps.sort(BY_PHASE_THEN_LOCKOUT_RISK);
     // If a step takes the token's last policy away, make it the very last write. That is only safe
     // for a step in the last phase, because nothing depends on those.
-    Optional<WriteStep> lockout = sources.findLockout(sorted);
-    if (lockout.isPresent() && lockout.get().phase() == Phase.OWN_ACCESS) {
-      sorted.remove(lockout.get());
-      sorted.add(lockout.get());
+    Optional<WriteStep> lockoutStep = sources.findLockoutStep(sortedSteps);
+    if (lockoutStep.isPresent() && lockoutStep.get().phase() == Phase.OWN_ACCESS) {
+      sortedSteps.remove(lockoutStep.get());
+      sortedSteps.add(lockoutStep.get());
     }
-    return List.copyOf(sorted);
+    return List.copyOf(sortedSteps);
   }
 
   private Phase earliestPhase(WriteStep step) {
@@ -76,27 +76,29 @@ final class WriteOrder {
     };
   }
 
-  private Phase phaseOfPolicy(WriteStep policy) {
-    AccessGain attachment = AccessGain.ofAttached(policy.grants().widened());
-    if (operatorGroups.stream()
-        .anyMatch(group ->
-            group.namespace().equals(policy.namespace()) && group.grants().overlaps(attachment))) {
+  private Phase phaseOfPolicy(WriteStep policyStep) {
+    AccessGain attachment = AccessGain.ofAttached(policyStep.accessGain().widenedNames());
+    if (operatorGroupSteps.stream()
+        .anyMatch(groupStep ->
+            groupStep.namespace().equals(policyStep.namespace())
+                && groupStep.accessGain().overlaps(attachment))) {
       return Phase.POLICIES;
     }
-    if (policy.isDenied() || (defersAccess && !policy.mayRestoreOperatorAccess())) {
+    if (policyStep.isDenied() || (defersAccess && !policyStep.mayRestoreOperatorAccess())) {
       return Phase.DEFERRED_POLICIES;
     }
-    return operatorGroups.stream().anyMatch(policy::dependsOn)
+    return operatorGroupSteps.stream().anyMatch(policyStep::dependsOn)
         ? Phase.DETACHED_POLICIES
         : Phase.POLICIES;
   }
 
-  private static WriteStep delay(WriteStep own, List<WriteStep> all) {
-    return own.inPhase(
-        all.stream()
-            .filter(other -> other.phase().compareTo(own.phase()) > 0)
-            .filter(other ->
-                other.dependsOn(own) || (other.isDenied() && own.mayRestoreOperatorAccess()))
+  private static WriteStep delayRiskyStep(WriteStep riskyStep, List<WriteStep> allSteps) {
+    return riskyStep.withPhase(
+        allSteps.stream()
+            .filter(otherStep -> otherStep.phase().compareTo(riskyStep.phase()) > 0)
+            .filter(otherStep ->
+                otherStep.dependsOn(riskyStep)
+                    || (otherStep.isDenied() && riskyStep.mayRestoreOperatorAccess()))
             .map(WriteStep::phase)
             .min(Comparator.naturalOrder())
             .map(new TreeSet<>(List.of(Phase.values()))::lower)

@@ -22,7 +22,7 @@ public final class WritePlan {
   /** The pseudo item path under which a plan lists problems with the operator's own token. */
   public static final FullPath OPERATOR_TOKEN_PATH = new FullPath("auth/token/lookup-self");
 
-  private final List<WriteStep> unordered;
+  private final List<WriteStep> unorderedSteps;
   private final List<WriteStep> steps;
   private final PauseContent pauseContent;
   private final IoRunnable ping;
@@ -32,21 +32,22 @@ public final class WritePlan {
    * Creates a plan, and sorts its steps by phase.
    *
    * @param pauseContent the storage records that the step in {@link Phase#PAUSE} writes
-   * @param unchanged the number of compared items that need no write
+   * @param unchangedCount the number of compared items that need no write
    * @param ping a request that fails if the Vault node that gets the writes doesn't respond at all
    */
   public WritePlan(
       List<WriteStep> steps,
       PauseContent pauseContent,
-      List<Skip> skipped,
+      List<Skip> skips,
       List<Note> notices,
-      int unchanged,
+      int unchangedCount,
       IoRunnable ping) {
     this(
-        WriteOrder.of(steps, PolicySources.UNKNOWN),
+        WriteOrder.sort(steps, PolicySources.UNKNOWN),
         pauseContent,
         ping,
-        Plan.of(changesOf(steps), skipped, notices, unchanged).withNotices(lockouts(steps)),
+        Plan.of(changesOf(steps), skips, notices, unchangedCount)
+            .withNotices(lockoutNotices(steps)),
         steps);
   }
 
@@ -55,12 +56,12 @@ public final class WritePlan {
       PauseContent pauseContent,
       IoRunnable ping,
       Plan plan,
-      List<WriteStep> unordered) {
+      List<WriteStep> unorderedSteps) {
     this.steps = steps;
     this.pauseContent = pauseContent;
     this.ping = ping;
     this.plan = plan;
-    this.unordered = unordered;
+    this.unorderedSteps = unorderedSteps;
   }
 
   /**
@@ -69,43 +70,47 @@ public final class WritePlan {
    * it. The cluster is only queried if a step changes that token's permissions.
    */
   public WritePlan orderedFor(OperatorRights rights) throws IOException, InterruptedException {
-    boolean mayGain = unordered.stream().anyMatch(WriteStep::mayRestoreOperatorAccess);
-    boolean mayLose =
-        unordered.stream()
+    boolean mayGainAccess = unorderedSteps.stream().anyMatch(WriteStep::mayRestoreOperatorAccess);
+    boolean mayLoseAccess =
+        unorderedSteps.stream()
             .flatMap(step -> step.operatorChanges().stream())
             .anyMatch(change -> !change.isGain());
-    if (!mayGain && !mayLose) {
+    if (!mayGainAccess && !mayLoseAccess) {
       return this;
     }
-    PolicySources sources = mayLose ? rights.sources() : PolicySources.UNKNOWN;
-    List<WriteStep> ordered =
-        WriteOrder.of(mayGain ? rights.markDenied(unordered) : unordered, sources);
-    List<Skip> skipped = new ArrayList<>(plan.skipped());
-    Optional<WriteStep> lockout = sources.findLockout(ordered);
-    if (lockout.isPresent()) {
-      skipped.add(
+    PolicySources sources = mayLoseAccess ? rights.readPolicySources() : PolicySources.UNKNOWN;
+    List<WriteStep> orderedSteps =
+        WriteOrder.sort(
+            mayGainAccess ? rights.markDeniedSteps(unorderedSteps) : unorderedSteps, sources);
+    List<Skip> skips = new ArrayList<>(plan.skipped());
+    Optional<WriteStep> lockoutStep = sources.findLockoutStep(orderedSteps);
+    if (lockoutStep.isPresent()) {
+      skips.add(
           new Skip(
               OPERATOR_TOKEN_PATH,
               Skip.Category.BLOCKER,
               List.of(
-                  ItemProblem.TOKEN_LOCKED_OUT.noteAbout(lockout.get().paths()),
+                  ItemProblem.TOKEN_LOCKED_OUT.noteAbout(lockoutStep.get().paths()),
                   ItemProblem.NEEDS_OTHER_TOKEN.note())));
     }
     return new WritePlan(
-        ordered,
+        orderedSteps,
         pauseContent,
         ping,
-        new Plan(plan.changes(), Skip.join(skipped), plan.notices(), plan.unchangedCount()),
-        unordered);
+        new Plan(plan.changes(), Skip.sortAndMerge(skips), plan.notices(), plan.unchangedCount()),
+        unorderedSteps);
   }
 
   /** Returns the changes of all steps. A change that several steps share is listed once. */
   private static List<PlannedChange> changesOf(List<WriteStep> steps) {
-    Set<PlannedChange> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    return steps.stream().flatMap(step -> step.changes().stream()).filter(seen::add).toList();
+    Set<PlannedChange> seenChanges = Collections.newSetFromMap(new IdentityHashMap<>());
+    return steps.stream()
+        .flatMap(step -> step.changes().stream())
+        .filter(seenChanges::add)
+        .toList();
   }
 
-  private static List<Note> lockouts(List<WriteStep> steps) {
+  private static List<Note> lockoutNotices(List<WriteStep> steps) {
     List<FullPath> paths =
         steps.stream()
             .filter(step -> step.lockoutRisk().isPresent())

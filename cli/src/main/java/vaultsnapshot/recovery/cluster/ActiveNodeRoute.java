@@ -16,14 +16,14 @@ public final class ActiveNodeRoute {
    * @throws ExplainedException if a load balancer sends requests on one connection to different
    *     nodes
    */
-  public static VaultSession pinForPause(VaultSession cluster, TargetCluster target)
+  public static VaultSession pinForPause(VaultSession session, TargetCluster target)
       throws IOException, InterruptedException {
-    return pin(cluster, target)
+    return tryPin(session, target)
         .orElseThrow(() ->
-            refusal(
+            unsafeAddressError(
                 "Pausing clients through %s is unsafe: that address also routes requests to standbys, which can't tell whether a client is still writing."
-                    .formatted(cluster.node().address()),
-                cluster,
+                    .formatted(session.node().address()),
+                session,
                 target));
   }
 
@@ -32,36 +32,37 @@ public final class ActiveNodeRoute {
    * load balancer makes that impossible, this fails only for OpenBao. HashiCorp Vault keeps the
    * given session, because its standbys redirect a snapshot upload.
    */
-  public static VaultSession pinForRestore(VaultSession cluster, TargetCluster target)
+  public static VaultSession pinForRestore(VaultSession session, TargetCluster target)
       throws IOException, InterruptedException {
-    Optional<VaultSession> pinned = pin(cluster, target);
-    if (pinned.isEmpty() && target.isOpenBao()) {
-      throw refusal(
+    Optional<VaultSession> pinnedSession = tryPin(session, target);
+    if (pinnedSession.isEmpty() && target.isOpenBao()) {
+      throw unsafeAddressError(
           "Restoring through %s is unsafe: that address also routes requests to standbys, and a standby that receives a snapshot seals itself."
-              .formatted(cluster.node().address()),
-          cluster,
+              .formatted(session.node().address()),
+          session,
           target);
     }
-    return pinned.orElse(cluster);
+    return pinnedSession.orElse(session);
   }
 
-  private static Optional<VaultSession> pin(VaultSession cluster, TargetCluster target)
+  private static Optional<VaultSession> tryPin(VaultSession session, TargetCluster target)
       throws IOException, InterruptedException {
-    if (SessionPinning.isPinned(cluster) || target.standbys().isEmpty()) {
-      return Optional.of(cluster);
+    if (SessionPinning.isPinned(session) || target.standbyAddresses().isEmpty()) {
+      return Optional.of(session);
     }
-    return cluster.vault().isBalancedPerRequest(cluster.node())
+    return session.vault().isBalancedPerRequest(session.node())
         ? Optional.empty()
-        : Optional.of(SessionPinning.pinned(cluster));
+        : Optional.of(SessionPinning.pinned(session));
   }
 
-  private static ExplainedException refusal(
-      String problem, VaultSession cluster, TargetCluster target) {
+  private static ExplainedException unsafeAddressError(
+      String problem, VaultSession session, TargetCluster target) {
     // Suggest the active node's advertised address only if it differs from the one in use, because
     // a node can advertise the load balancer's address as its own.
-    boolean hasOwnAddress = !target.address().equals(cluster.node().address());
+    boolean advertisesOtherAddress = !target.advertisedAddress().equals(session.node().address());
     return new ExplainedException(
         "%s The cluster was not changed. Set VAULT_ADDR to the active node's own address%s, or to a tunnel or TCP load balancer that reaches it. Or let this load balancer route only to the active node: use /v1/sys/health without standbyok as its health check."
-            .formatted(problem, hasOwnAddress ? " (" + target.address() + ")" : ""));
+            .formatted(
+                problem, advertisesOtherAddress ? " (" + target.advertisedAddress() + ")" : ""));
   }
 }

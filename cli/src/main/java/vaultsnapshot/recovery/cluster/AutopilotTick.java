@@ -22,24 +22,24 @@ public final class AutopilotTick {
    */
   public static final Duration PERIOD = Duration.ofSeconds(2);
 
-  private static final String STATE = "sys/storage/raft/autopilot/state";
-  private static final Duration POLL = Duration.ofMillis(100);
+  private static final String STATE_PATH = "sys/storage/raft/autopilot/state";
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration TOLERANCE = Duration.ofMillis(300);
-  private static final Duration CHANGE_LIMIT = PERIOD.plusMillis(500);
+  private static final Duration TICK_TIMEOUT = PERIOD.plusMillis(500);
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
   private final DataApi api;
   private final DataApi retryingApi;
-  private final PollingClock polling;
+  private final PollingClock pollingClock;
 
-  public AutopilotTick(VaultSession cluster, PollingClock polling) {
+  public AutopilotTick(VaultSession cluster, PollingClock pollingClock) {
     // Don't wait and retry when a rate limit quota rejects a poll, because a delayed response says
     // nothing about the time of a tick.
     this.api =
         DataApi.of(cluster.withRateLimitWait(RateLimitWait.none()), "")
             .withTimeout(RESPONSE_TIMEOUT);
     this.retryingApi = DataApi.of(cluster, "");
-    this.polling = polling;
+    this.pollingClock = pollingClock;
   }
 
   /**
@@ -48,20 +48,21 @@ public final class AutopilotTick {
    * @return a time up to 0.1 s after a tick; empty if a request fails, or if the ticks aren't 2 s
    *     apart
    */
-  public Optional<Instant> observe() throws InterruptedException {
+  public Optional<Instant> observeTickTime() throws InterruptedException {
     try {
-      Optional<Instant> first = hasOtherInterval() ? Optional.empty() : awaitTick();
-      if (first.isEmpty()) {
-        return first;
+      Optional<Instant> firstTick = readHasCustomInterval() ? Optional.empty() : awaitTick();
+      if (firstTick.isEmpty()) {
+        return firstTick;
       }
-      Instant expected = first.get().plus(PERIOD);
+      Instant expectedTick = firstTick.get().plus(PERIOD);
       // Polling can only notice a tick late, so use the earlier of the two estimates for the second
       // tick: the time it was seen, or one period after the first.
       return awaitTick()
-          .filter(seen -> Duration.between(expected, seen).abs().compareTo(TOLERANCE) < 0)
-          .map(seen -> seen.isBefore(expected) ? seen : expected);
-    } catch (IOException unobservable) {
-      awaitQuota();
+          .filter(observedTick ->
+              Duration.between(expectedTick, observedTick).abs().compareTo(TOLERANCE) < 0)
+          .map(observedTick -> observedTick.isBefore(expectedTick) ? observedTick : expectedTick);
+    } catch (IOException pollFailure) {
+      awaitRateLimitEnd();
       return Optional.empty();
     }
   }
@@ -70,9 +71,9 @@ public final class AutopilotTick {
    * Waits until no rate limit quota blocks this client. The fast polling can trigger a quota's
    * {@code block_interval}, which would otherwise fail the caller's next request.
    */
-  private void awaitQuota() throws InterruptedException {
+  private void awaitRateLimitEnd() throws InterruptedException {
     try {
-      retryingApi.readRaw(STATE);
+      retryingApi.readRaw(STATE_PATH);
     } catch (VaultException _) {
       // Ignore the failure. If Vault is down, the caller's next request reports that.
     }
@@ -82,7 +83,7 @@ public final class AutopilotTick {
    * Detects a non-default autopilot interval, to avoid waiting for a tick that won't come. This
    * needs permission to read the server's configuration.
    */
-  private boolean hasOtherInterval() throws IOException, InterruptedException {
+  private boolean readHasCustomInterval() throws IOException, InterruptedException {
     return Json.object(api.readIfAllowed("sys/config/state/sanitized"), "storage")
         .flatMap(storage -> Json.object(storage, "raft"))
         .flatMap(raft -> Json.text(raft, "autopilot_update_interval"))
@@ -91,23 +92,23 @@ public final class AutopilotTick {
   }
 
   private Optional<Instant> awaitTick() throws IOException, InterruptedException {
-    JsonObject before = readServers();
-    if (before.size() == 1) {
+    JsonObject serversBefore = readServers();
+    if (serversBefore.size() == 1) {
       // On a single node, autopilot's state changes only when the Raft index does. So advance the
       // index with a delete, which leaves no data behind.
       api.delete("cubbyhole/vault-snapshot-tick");
     }
-    Instant limit = polling.clock().instant().plus(CHANGE_LIMIT);
-    while (!before.isEmpty() && polling.clock().instant().isBefore(limit)) {
-      polling.sleeper().sleep(POLL);
-      if (!readServers().equals(before)) {
-        return Optional.of(polling.clock().instant());
+    Instant deadline = pollingClock.clock().instant().plus(TICK_TIMEOUT);
+    while (!serversBefore.isEmpty() && pollingClock.clock().instant().isBefore(deadline)) {
+      pollingClock.sleeper().sleep(POLL_INTERVAL);
+      if (!readServers().equals(serversBefore)) {
+        return Optional.of(pollingClock.clock().instant());
       }
     }
     return Optional.empty();
   }
 
   private JsonObject readServers() throws VaultException, InterruptedException {
-    return Json.objectOrEmpty(api.read(STATE).orElse(Json.of()), "servers");
+    return Json.objectOrEmpty(api.read(STATE_PATH).orElse(Json.of()), "servers");
   }
 }

@@ -22,7 +22,7 @@ import vaultsnapshot.vault.StatusApi;
  * snapshot, so it acknowledges their writes and then erases them. A streaming request, such as
  * {@code sys/monitor}, stalls the restore and with it all clients.
  */
-public record InFlightRequests(VaultSession cluster, PollingClock polling) {
+public record InFlightRequests(VaultSession cluster, PollingClock pollingClock) {
   /**
    * How long to wait for in-flight requests to finish. Vault itself ends ordinary requests after 90
    * s.
@@ -34,20 +34,20 @@ public record InFlightRequests(VaultSession cluster, PollingClock polling) {
   /**
    * How long to wait if in-flight requests can't be listed. Most requests finish within this time.
    */
-  private static final Duration BLIND_WAIT = Duration.ofSeconds(1);
+  private static final Duration TYPICAL_REQUEST_TIME = Duration.ofSeconds(1);
 
   /**
    * Matches the in-flight requests that a pause doesn't wait for: the command's own, and health
    * checks. Other reads don't match, because they can cause writes, for example by creating a
    * lease.
    */
-  private static final Pattern HARMLESS =
+  private static final Pattern HARMLESS_REQUEST =
       Pattern.compile(
           "GET sys/(in-flight-req|metrics)|POST sys/storage/raft/snapshot|(GET|HEAD) sys/(health|leader|seal-status)");
 
   /** Returns whether the token can list the node's in-flight requests. */
-  public boolean areVisible() throws VaultException, InterruptedException {
-    return list().isPresent();
+  public boolean probeCanList() throws VaultException, InterruptedException {
+    return listExceptHarmless().isPresent();
   }
 
   /**
@@ -57,29 +57,32 @@ public record InFlightRequests(VaultSession cluster, PollingClock polling) {
    *     running after one second
    * @throws ExplainedException if a request doesn't end within {@link #MAX_WAIT}
    */
-  public void awaitEnd(Consumer<List<String>> onWait) throws IOException, InterruptedException {
-    Optional<Map<String, String>> first = list();
-    if (first.isEmpty()) {
-      polling.sleeper().sleep(BLIND_WAIT);
+  public void awaitCompletion(Consumer<List<String>> onWait)
+      throws IOException, InterruptedException {
+    Optional<Map<String, String>> firstListing = listExceptHarmless();
+    if (firstListing.isEmpty()) {
+      pollingClock.sleeper().sleep(TYPICAL_REQUEST_TIME);
       return;
     }
-    Map<String, String> running = first.get();
-    if (polling.pollUntil(BLIND_WAIT, () -> retainStillRunning(running).isEmpty())) {
+    Map<String, String> runningRequests = firstListing.get();
+    if (pollingClock.pollUntil(
+        TYPICAL_REQUEST_TIME, () -> retainStillRunning(runningRequests).isEmpty())) {
       return;
     }
-    onWait.accept(names(running));
+    onWait.accept(printableRequests(runningRequests));
     // Don't use polling.until here, which ignores errors. An error must end this long wait, because
     // it shows that the node has failed.
-    Instant deadline = polling.clock().instant().plus(MAX_WAIT);
-    while (!retainStillRunning(running).isEmpty()) {
-      if (polling.clock().instant().isAfter(deadline)) {
+    Instant deadline = pollingClock.clock().instant().plus(MAX_WAIT);
+    while (!retainStillRunning(runningRequests).isEmpty()) {
+      if (pollingClock.clock().instant().isAfter(deadline)) {
         throw new ExplainedException(
             ("These in-flight requests didn't finish within %d s and would block the"
                     + " restore: %s. Stop them (for example, any 'vault monitor' or 'vault debug'),"
                     + " and run the command again.")
-                .formatted(MAX_WAIT.toSeconds(), String.join(", ", names(running))));
+                .formatted(
+                    MAX_WAIT.toSeconds(), String.join(", ", printableRequests(runningRequests))));
       }
-      polling.sleeper().sleep(Duration.ofMillis(200));
+      pollingClock.sleeper().sleep(Duration.ofMillis(200));
     }
   }
 
@@ -88,27 +91,31 @@ public record InFlightRequests(VaultSession cluster, PollingClock polling) {
    * that the pause rejects, which appear only briefly.
    */
   public List<String> listStillInFlight() throws VaultException, InterruptedException {
-    Map<String, String> running = list().orElseGet(HashMap::new);
-    return running.isEmpty() ? List.of() : names(retainStillRunning(running));
+    Map<String, String> runningRequests = listExceptHarmless().orElseGet(HashMap::new);
+    return runningRequests.isEmpty()
+        ? List.of()
+        : printableRequests(retainStillRunning(runningRequests));
   }
 
   /** Removes the requests that are no longer in flight from the given map, and returns that map. */
   private Map<String, String> retainStillRunning(Map<String, String> requests)
       throws VaultException, InterruptedException {
     if (!requests.isEmpty()) {
-      list().ifPresent(now -> requests.keySet().retainAll(now.keySet()));
+      listExceptHarmless()
+          .ifPresent(currentRequests -> requests.keySet().retainAll(currentRequests.keySet()));
     }
     return requests;
   }
 
-  private Optional<Map<String, String>> list() throws VaultException, InterruptedException {
-    Optional<Map<String, String>> all =
+  private Optional<Map<String, String>> listExceptHarmless()
+      throws VaultException, InterruptedException {
+    Optional<Map<String, String>> listing =
         new StatusApi(cluster.withTimeout(RESPONSE_TIMEOUT)).listInFlightRequests();
-    all.ifPresent(requests -> requests.values().removeIf(HARMLESS.asMatchPredicate()));
-    return all;
+    listing.ifPresent(requests -> requests.values().removeIf(HARMLESS_REQUEST.asMatchPredicate()));
+    return listing;
   }
 
-  private static List<String> names(Map<String, String> requests) {
+  private static List<String> printableRequests(Map<String, String> requests) {
     return requests.values().stream().map(Printable::escapeLine).distinct().sorted().toList();
   }
 }

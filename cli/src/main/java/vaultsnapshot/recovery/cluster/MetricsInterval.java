@@ -30,14 +30,14 @@ public record MetricsInterval(Instant start, Map<String, Long> counts) {
    */
   public static final Duration LENGTH = Duration.ofSeconds(10);
 
-  private static final DateTimeFormatter GO_TIME =
+  private static final DateTimeFormatter GO_TIME_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss '+0000 UTC'", Locale.ROOT);
 
   /**
    * Matches the names of the route, token, lease and database metrics. It matches only the end of a
    * name, because the metrics prefix is configurable.
    */
-  private static final Pattern NAME =
+  private static final Pattern RELEVANT_METRIC_NAME =
       Pattern.compile("(?s)(?:^|[.])(route[.].+|(?:token|expire|database)[.][^.]+)$");
 
   /**
@@ -45,7 +45,7 @@ public record MetricsInterval(Instant start, Map<String, Long> counts) {
    * comes from a standby.
    */
   static Optional<MetricsInterval> parse(JsonObject response) {
-    if (!(response.get("Samples") instanceof JsonArray samples) || isOfStandby(response)) {
+    if (!(response.get("Samples") instanceof JsonArray samples) || isFromStandby(response)) {
       return Optional.empty();
     }
     Map<String, Long> counts = new TreeMap<>();
@@ -60,16 +60,16 @@ public record MetricsInterval(Instant start, Map<String, Long> counts) {
       if (name.isEmpty() || count.isEmpty()) {
         return Optional.empty();
       }
-      Matcher known = NAME.matcher(name.get());
-      if (known.find()) {
-        counts.merge(known.group(1), count.get().longValue(), Long::sum);
+      Matcher nameMatcher = RELEVANT_METRIC_NAME.matcher(name.get());
+      if (nameMatcher.find()) {
+        counts.merge(nameMatcher.group(1), count.get().longValue(), Long::sum);
       }
     }
     try {
       LocalDateTime start =
-          LocalDateTime.parse(Json.text(response, "Timestamp").orElse(""), GO_TIME);
+          LocalDateTime.parse(Json.text(response, "Timestamp").orElse(""), GO_TIME_FORMAT);
       return Optional.of(new MetricsInterval(start.toInstant(ZoneOffset.UTC), counts));
-    } catch (DateTimeParseException otherForm) {
+    } catch (DateTimeParseException invalidTimestamp) {
       return Optional.empty();
     }
   }
@@ -78,14 +78,14 @@ public record MetricsInterval(Instant start, Map<String, Long> counts) {
    * Returns whether the metrics come from a standby node. Behind a load balancer, a new connection
    * can reach a standby, which reports its own metrics instead of the active node's.
    */
-  private static boolean isOfStandby(JsonObject response) {
+  private static boolean isFromStandby(JsonObject response) {
     return Json.objects(response, "Gauges").stream()
         .filter(gauge -> Json.text(gauge, "Name").orElse("").endsWith(".core.active"))
         .anyMatch(gauge -> Json.wholeNumber(gauge, "Value").equals(Optional.of(0L)));
   }
 
   /** Returns the time until the next interval begins. */
-  public static Duration untilNext(Instant serverTime) {
+  public static Duration timeUntilNextInterval(Instant serverTime) {
     return LENGTH.minusMillis(Math.floorMod(serverTime.toEpochMilli(), LENGTH.toMillis()));
   }
 }

@@ -28,45 +28,47 @@ public record MountCheck(Map<String, String> errorsByMount, List<String> uncheck
   static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
   /** Checks every mount in every namespace. */
-  public static MountCheck checkAll(VaultSession session, boolean openBao)
+  public static MountCheck checkAll(VaultSession session, boolean isOpenBao)
       throws IOException, InterruptedException {
     // Wait and retry when rate limited. Checking all mounts at once can exceed a quota that the
     // restored snapshot has brought back.
-    VaultSession cluster = session.withRateLimitWait(RateLimitWait.upTo(RESPONSE_TIMEOUT));
+    VaultSession retryingSession = session.withRateLimitWait(RateLimitWait.upTo(RESPONSE_TIMEOUT));
     List<String> namespaces;
     try {
-      namespaces = namespaces(cluster, openBao);
-    } catch (VaultException refused) {
+      namespaces = listNamespaces(retryingSession, isOpenBao);
+    } catch (VaultException listFailure) {
       return NOT_POSSIBLE;
     }
-    Map<String, String> unavailable = new ConcurrentSkipListMap<>();
-    List<String> unchecked = new ArrayList<>();
+    Map<String, String> errorsByMount = new ConcurrentSkipListMap<>();
+    List<String> uncheckedNamespaces = new ArrayList<>();
     ParallelCalls.run(calls -> {
       for (String namespace : namespaces) {
         DataApi api =
-            DataApi.of(cluster, namespace.replaceFirst("/$", "")).withTimeout(RESPONSE_TIMEOUT);
+            DataApi.of(retryingSession, namespace.replaceFirst("/$", ""))
+                .withTimeout(RESPONSE_TIMEOUT);
         try {
-          for (String path : mounts(api)) {
+          for (String path : listMountPaths(api)) {
             calls.add(() ->
-                findError(api, path).ifPresent(error -> unavailable.put(namespace + path, error)));
+                probeForError(api, path)
+                    .ifPresent(error -> errorsByMount.put(namespace + path, error)));
           }
-        } catch (VaultException refused) {
-          unchecked.add(namespace);
+        } catch (VaultException listFailure) {
+          uncheckedNamespaces.add(namespace);
         }
       }
     });
-    return new MountCheck(unavailable, unchecked);
+    return new MountCheck(errorsByMount, uncheckedNamespaces);
   }
 
   /**
    * Returns all namespace paths, each with a trailing slash. The root namespace is the empty
    * string.
    */
-  static List<String> namespaces(VaultSession cluster, boolean openBao)
+  static List<String> listNamespaces(VaultSession retryingSession, boolean isOpenBao)
       throws VaultException, InterruptedException {
     List<String> namespaces = new ArrayList<>(List.of(""));
-    if (openBao) {
-      namespaces.addAll(DataApi.of(cluster, "").listNamespaces());
+    if (isOpenBao) {
+      namespaces.addAll(DataApi.of(retryingSession, "").listNamespaces());
     }
     return namespaces;
   }
@@ -75,7 +77,7 @@ public record MountCheck(Map<String, String> errorsByMount, List<String> uncheck
    * Returns whether a mount fails because it is tainted, which means that it was being disabled or
    * moved when the restored snapshot was taken.
    */
-  public boolean hasTainted() {
+  public boolean hasTaintedMount() {
     return errorsByMount.values().stream().anyMatch(MountCheck::isTainted);
   }
 
@@ -83,7 +85,7 @@ public record MountCheck(Map<String, String> errorsByMount, List<String> uncheck
    * Returns whether a mount fails for a reason other than being disabled or moved ("tainted"). The
    * usual cause is its plugin.
    */
-  public boolean hasUntainted() {
+  public boolean hasOtherMountError() {
     return !errorsByMount.values().stream().allMatch(MountCheck::isTainted);
   }
 
@@ -99,7 +101,8 @@ public record MountCheck(Map<String, String> errorsByMount, List<String> uncheck
    * Returns the error of a mount's help request, if any. That request reaches the backend, changes
    * nothing, and is allowed for any token.
    */
-  public static Optional<String> findError(DataApi api, String path) throws InterruptedException {
+  public static Optional<String> probeForError(DataApi api, String path)
+      throws InterruptedException {
     try {
       api.requireMountResponds(path);
       return Optional.empty();
@@ -112,7 +115,8 @@ public record MountCheck(Map<String, String> errorsByMount, List<String> uncheck
    * Returns the paths of a namespace's secrets engines and auth methods, without the built-in ones
    * such as {@code sys/} and {@code identity/}.
    */
-  private static List<String> mounts(DataApi api) throws VaultException, InterruptedException {
+  private static List<String> listMountPaths(DataApi api)
+      throws VaultException, InterruptedException {
     List<String> paths = new ArrayList<>(api.read("sys/mounts").orElse(Json.of()).keySet());
     api.read("sys/auth").orElse(Json.of()).keySet().forEach(path -> paths.add("auth/" + path));
     paths.removeAll(List.of("sys/", "identity/", "cubbyhole/", "agent-registry/", "auth/token/"));

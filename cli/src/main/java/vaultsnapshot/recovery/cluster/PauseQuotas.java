@@ -19,7 +19,7 @@ final class PauseQuotas {
    * The API path of the global quota that a pause adds if the cluster has none. The paths of all
    * other quotas that a pause adds begin with it.
    */
-  static final String GLOBAL = "sys/" + Quotas.PAUSE_QUOTA_PREFIX;
+  static final String GLOBAL_QUOTA_PATH = "sys/" + Quotas.PAUSE_QUOTA_PREFIX;
 
   private static final double LOWEST_RATE = 0.0001;
   private static final long DAY_SECONDS = 86_400;
@@ -33,11 +33,11 @@ final class PauseQuotas {
   static final Map<String, String> UNPAUSE_ENDPOINTS =
       new TreeMap<>(
           Map.of(
-              GLOBAL + "-quotas", "sys/quotas/*",
-              GLOBAL + "-health", "sys/health",
-              GLOBAL + "-leader", "sys/leader",
-              GLOBAL + "-seal-status", "sys/seal-status",
-              GLOBAL + "-token", "auth/token/lookup-self"));
+              GLOBAL_QUOTA_PATH + "-quotas", "sys/quotas/*",
+              GLOBAL_QUOTA_PATH + "-health", "sys/health",
+              GLOBAL_QUOTA_PATH + "-leader", "sys/leader",
+              GLOBAL_QUOTA_PATH + "-seal-status", "sys/seal-status",
+              GLOBAL_QUOTA_PATH + "-token", "auth/token/lookup-self"));
 
   private PauseQuotas() {}
 
@@ -46,100 +46,104 @@ final class PauseQuotas {
    * paths. Vault allows only one quota per path, so an existing quota on such an endpoint is raised
    * instead of adding one.
    *
-   * @param own the cluster's quotas from before the pause
+   * @param original the cluster's quotas from before the pause
    */
-  static Map<String, JsonObject> raisedQuotas(RateLimits own) {
-    Map<String, JsonObject> raised = new TreeMap<>();
-    UNPAUSE_ENDPOINTS.forEach((name, path) -> {
-      if (own.limits().values().stream().noneMatch(limit -> pathOf(limit).equals(path))) {
-        raised.put(name, raise(Json.of("path", path)));
+  static Map<String, JsonObject> raisedQuotas(RateLimits original) {
+    Map<String, JsonObject> raisedQuotas = new TreeMap<>();
+    UNPAUSE_ENDPOINTS.forEach((quotaPath, path) -> {
+      if (original.quotasByPath().values().stream()
+          .noneMatch(quota -> limitedPathOf(quota).equals(path))) {
+        raisedQuotas.put(quotaPath, withHighestRate(Json.of("path", path)));
       }
     });
-    own.limits()
-        .forEach((name, limit) -> {
-          if (limitsUnpauseEndpoint(limit)) {
-            raised.put(name, raise(limit));
+    original
+        .quotasByPath()
+        .forEach((quotaPath, quota) -> {
+          if (coversUnpauseEndpoint(quota)) {
+            raisedQuotas.put(quotaPath, withHighestRate(quota));
           }
         });
-    return raised;
+    return raisedQuotas;
   }
 
   /**
    * Returns the quotas that block clients during a pause, by their API paths: the cluster's quotas
    * at the lowest rate, and a global quota if it has none.
    *
-   * @param own the cluster's quotas from before the pause
+   * @param original the cluster's quotas from before the pause
    */
-  static Map<String, JsonObject> loweredQuotas(RateLimits own) {
-    Map<String, JsonObject> lowered = new TreeMap<>();
-    own.limits()
-        .forEach((name, limit) -> {
-          if (!limitsUnpauseEndpoint(limit)) {
-            lowered.put(name, lower(limit));
+  static Map<String, JsonObject> loweredQuotas(RateLimits original) {
+    Map<String, JsonObject> loweredQuotas = new TreeMap<>();
+    original
+        .quotasByPath()
+        .forEach((quotaPath, quota) -> {
+          if (!coversUnpauseEndpoint(quota)) {
+            loweredQuotas.put(quotaPath, withLowestRate(quota));
           }
         });
-    if (own.limits().values().stream().noneMatch(limit -> pathOf(limit).isEmpty())) {
-      lowered.put(GLOBAL, lower(Json.of()));
+    if (original.quotasByPath().values().stream()
+        .noneMatch(quota -> limitedPathOf(quota).isEmpty())) {
+      loweredQuotas.put(GLOBAL_QUOTA_PATH, withLowestRate(Json.of()));
     }
-    return lowered;
+    return loweredQuotas;
   }
 
-  static JsonObject raise(JsonObject own) {
-    JsonObject limit = own.deepCopy();
-    limit.addProperty("rate", HIGHEST_RATE);
-    limit.addProperty("interval", 1);
-    limit.addProperty("block_interval", 0);
-    return limit;
+  static JsonObject withHighestRate(JsonObject original) {
+    JsonObject quota = original.deepCopy();
+    quota.addProperty("rate", HIGHEST_RATE);
+    quota.addProperty("interval", 1);
+    quota.addProperty("block_interval", 0);
+    return quota;
   }
 
-  private static JsonObject lower(JsonObject own) {
-    JsonObject limit = own.deepCopy();
-    limit.addProperty("rate", LOWEST_RATE);
-    limit.addProperty("interval", DAY_SECONDS);
+  private static JsonObject withLowestRate(JsonObject original) {
+    JsonObject quota = original.deepCopy();
+    quota.addProperty("rate", LOWEST_RATE);
+    quota.addProperty("interval", DAY_SECONDS);
     // Without a block_interval, Vault forgets a client address after four minutes and lets another
     // request through. Updating a quota clears its blocks.
-    limit.addProperty("block_interval", DAY_SECONDS);
-    if (pathOf(limit).isEmpty() && limit.has("inheritable")) {
+    quota.addProperty("block_interval", DAY_SECONDS);
+    if (limitedPathOf(quota).isEmpty() && quota.has("inheritable")) {
       // Make the global quota inheritable, because only then does it block clients in namespaces
       // too.
-      limit.addProperty("inheritable", true);
+      quota.addProperty("inheritable", true);
     }
-    return limit;
+    return quota;
   }
 
   /** Returns whether a quota's API path is one of those that only a pause creates. */
-  static boolean isAdded(String name) {
-    return name.equals(GLOBAL) || isAddedUnpauseQuota(name);
+  static boolean isAddedByPause(String quotaPath) {
+    return quotaPath.equals(GLOBAL_QUOTA_PATH) || isAddedUnpauseQuota(quotaPath);
   }
 
-  static boolean isAddedUnpauseQuota(String name) {
-    return UNPAUSE_ENDPOINTS.containsKey(name);
+  static boolean isAddedUnpauseQuota(String quotaPath) {
+    return UNPAUSE_ENDPOINTS.containsKey(quotaPath);
   }
 
-  static boolean isLowered(JsonObject limit) {
-    return hasRate(limit, LOWEST_RATE)
-        && Json.wholeNumber(limit, "interval").equals(Optional.of(DAY_SECONDS));
+  static boolean isLowered(JsonObject quota) {
+    return hasRate(quota, LOWEST_RATE)
+        && Json.wholeNumber(quota, "interval").equals(Optional.of(DAY_SECONDS));
   }
 
-  static boolean isRaised(JsonObject limit) {
-    return hasRate(limit, HIGHEST_RATE);
+  static boolean isRaised(JsonObject quota) {
+    return hasRate(quota, HIGHEST_RATE);
   }
 
-  static boolean allowsTheSame(JsonObject one, JsonObject other) {
+  static boolean haveSameRateSettings(JsonObject one, JsonObject other) {
     return Stream.of("rate", "interval", "block_interval")
         .allMatch(field -> Objects.equals(one.get(field), other.get(field)));
   }
 
-  private static boolean hasRate(JsonObject limit, double rate) {
-    return new JsonPrimitive(rate).equals(limit.get("rate"));
+  private static boolean hasRate(JsonObject quota, double rate) {
+    return new JsonPrimitive(rate).equals(quota.get("rate"));
   }
 
-  private static boolean limitsUnpauseEndpoint(JsonObject limit) {
-    return UNPAUSE_ENDPOINTS.containsValue(pathOf(limit))
-        || pathOf(limit).startsWith("sys/quotas/");
+  private static boolean coversUnpauseEndpoint(JsonObject quota) {
+    return UNPAUSE_ENDPOINTS.containsValue(limitedPathOf(quota))
+        || limitedPathOf(quota).startsWith("sys/quotas/");
   }
 
-  private static String pathOf(JsonObject limit) {
-    return Json.text(limit, "path").orElse("");
+  private static String limitedPathOf(JsonObject quota) {
+    return Json.text(quota, "path").orElse("");
   }
 }

@@ -15,7 +15,8 @@ import vaultsnapshot.vault.StatusApi;
 /** The plugins of a cluster, built in or registered. */
 public final class PluginCatalog implements Plugin.Catalog {
   /** The policy that allows a token to read the plugin catalog. */
-  public static final String POLICY = "path \"sys/plugins/catalog\" { capabilities = [\"read\"] }";
+  public static final String READ_CATALOG_POLICY =
+      "path \"sys/plugins/catalog\" { capabilities = [\"read\"] }";
 
   /** The response of {@code sys/plugins/catalog}; empty if the token may not read it. */
   private final Optional<JsonObject> catalog;
@@ -24,7 +25,7 @@ public final class PluginCatalog implements Plugin.Catalog {
     catalog = new StatusApi(cluster).read(VaultOperation.PLUGINS);
   }
 
-  public boolean isKnown() {
+  public boolean isReadable() {
     return catalog.isPresent();
   }
 

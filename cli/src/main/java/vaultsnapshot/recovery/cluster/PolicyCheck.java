@@ -26,48 +26,50 @@ public record PolicyCheck(Map<String, String> errorsByPolicy, boolean isComplete
   public static final PolicyCheck NOT_POSSIBLE = new PolicyCheck(Map.of(), false);
 
   /** Reads each policy in each namespace. */
-  public static PolicyCheck checkAll(VaultSession session, boolean openBao)
+  public static PolicyCheck checkAll(VaultSession session, boolean isOpenBao)
       throws IOException, InterruptedException {
     // Wait and retry when rate limited. Checking all policies at once can exceed a quota that the
     // restored snapshot has brought back.
-    VaultSession cluster =
+    VaultSession retryingSession =
         session.withRateLimitWait(RateLimitWait.upTo(MountCheck.RESPONSE_TIMEOUT));
-    DataApi api = DataApi.of(cluster, "").withTimeout(MountCheck.RESPONSE_TIMEOUT);
+    DataApi api = DataApi.of(retryingSession, "").withTimeout(MountCheck.RESPONSE_TIMEOUT);
     List<String> namespaces;
     try {
-      namespaces = MountCheck.namespaces(cluster, openBao);
-    } catch (VaultException refused) {
+      namespaces = MountCheck.listNamespaces(retryingSession, isOpenBao);
+    } catch (VaultException listFailure) {
       return NOT_POSSIBLE;
     }
-    Map<String, String> broken = new ConcurrentSkipListMap<>();
-    AtomicBoolean complete = new AtomicBoolean(true);
+    Map<String, String> errorsByPolicy = new ConcurrentSkipListMap<>();
+    AtomicBoolean isComplete = new AtomicBoolean(true);
     ParallelCalls.run(calls -> {
       for (String namespace : namespaces) {
         try {
           for (String name : api.list(namespace + PolicyName.API_PREFIX)) {
-            calls.add(() -> read(api, namespace + PolicyName.API_PREFIX + name, broken, complete));
+            calls.add(() ->
+                checkPolicy(
+                    api, namespace + PolicyName.API_PREFIX + name, errorsByPolicy, isComplete));
           }
-        } catch (VaultException refused) {
-          complete.set(false);
+        } catch (VaultException listFailure) {
+          isComplete.set(false);
         }
       }
     });
-    return new PolicyCheck(broken, complete.get());
+    return new PolicyCheck(errorsByPolicy, isComplete.get());
   }
 
   /** Returns this result without the policies at the given paths. */
-  public PolicyCheck without(Set<String> paths) {
-    Map<String, String> others = new TreeMap<>(errorsByPolicy);
-    others.keySet().removeAll(paths);
-    return new PolicyCheck(others, isComplete);
+  public PolicyCheck withoutPolicies(Set<String> paths) {
+    Map<String, String> remainingErrors = new TreeMap<>(errorsByPolicy);
+    remainingErrors.keySet().removeAll(paths);
+    return new PolicyCheck(remainingErrors, isComplete);
   }
 
-  private static void read(
-      DataApi api, String path, Map<String, String> errorsByPolicy, AtomicBoolean complete)
+  private static void checkPolicy(
+      DataApi api, String path, Map<String, String> errorsByPolicy, AtomicBoolean isComplete)
       throws InterruptedException {
     try {
       if (!api.canRead(path)) {
-        complete.set(false);
+        isComplete.set(false);
       }
     } catch (VaultException failure) {
       errorsByPolicy.put(path, failure.getMessage());

@@ -23,9 +23,9 @@ public record PollingClock(InstantSource clock, Sleeper sleeper) {
    * became true. A {@code VaultException} counts as "not yet", because servers refuse requests
    * while they start, elect a leader or apply a snapshot.
    */
-  public boolean pollUntil(Duration limit, Task<Boolean> condition)
+  public boolean pollUntil(Duration timeout, Task<Boolean> condition)
       throws IOException, InterruptedException {
-    Instant deadline = clock.instant().plus(limit);
+    Instant deadline = clock.instant().plus(timeout);
     while (clock.instant().isBefore(deadline)) {
       try {
         if (condition.run()) {

@@ -22,7 +22,7 @@ public enum RequiredCapabilities {
    * for a role or user too.
    */
   PAUSE(
-      RequiredCapabilities.ANY_RESTORE
+      RequiredCapabilities.SHARED_RESTORE_RULES
           + """
           sys/in-flight-req: read
           sys/metrics: read
@@ -34,7 +34,7 @@ public enum RequiredCapabilities {
           """),
 
   UNDO(
-      PAUSE.rows
+      PAUSE.rulesText
           + """
           sys/mounts: read
           sys/auth: read
@@ -48,7 +48,7 @@ public enum RequiredCapabilities {
           """),
 
   RESTORE(
-      RequiredCapabilities.ANY_RESTORE
+      RequiredCapabilities.SHARED_RESTORE_RULES
           + """
           sys/plugins/catalog/*: read sudo
           sys/audit: read sudo
@@ -66,7 +66,7 @@ public enum RequiredCapabilities {
    * <p>Listing the quotas has an exact rule, because Vault would apply a rule for {@code sys/*} to
    * that request before it tries {@code sys/quotas/rate-limit/*}.
    */
-  private static final String ANY_RESTORE =
+  private static final String SHARED_RESTORE_RULES =
       """
       sys/storage/raft/snapshot: read update
       sys/storage/raft/configuration: read
@@ -79,27 +79,28 @@ public enum RequiredCapabilities {
       sys/quotas/rate-limit/*: create read update delete list
       """;
 
-  private static final Pattern CLUSTER_WIDE =
+  private static final Pattern CLUSTER_WIDE_PATH =
       Pattern.compile("sys/(storage|ha-status|config|plugins|quotas|in-flight-req|metrics|audit)");
 
-  private final String rows;
+  private final String rulesText;
 
-  RequiredCapabilities(String rows) {
-    this.rows = rows;
+  RequiredCapabilities(String rulesText) {
+    this.rulesText = rulesText;
   }
 
   /**
    * Returns the policy rules that the task needs, as capabilities by path.
    *
-   * @param mounts the paths of the mounts in which the task may write items, each with a trailing
-   *     slash
+   * @param mountPaths the paths of the mounts in which the task may write items, each with a
+   *     trailing slash
    */
-  public Map<String, Set<String>> rules(Collection<String> mounts) {
+  public Map<String, Set<String>> rules(Collection<String> mountPaths) {
     Map<String, Set<String>> rules = new LinkedHashMap<>();
-    rows.lines()
+    rulesText
+        .lines()
         .map(row -> row.split(": ", 2))
         .forEach(row -> rules.put(row[0], new LinkedHashSet<>(List.of(row[1].split(" ", -1)))));
-    mounts.forEach(mount -> rules.putIfAbsent(mount + "*", inMount()));
+    mountPaths.forEach(mount -> rules.putIfAbsent(mount + "*", mountCapabilities()));
     return rules;
   }
 
@@ -108,23 +109,24 @@ public enum RequiredCapabilities {
    *
    * @param namespace the namespace's path, with a trailing slash
    */
-  public Map<String, Set<String>> rulesIn(String namespace, Collection<String> mounts) {
+  public Map<String, Set<String>> rulesInNamespace(
+      String namespace, Collection<String> mountPaths) {
     Map<String, Set<String>> rules = new LinkedHashMap<>();
-    rules(mounts)
+    rules(mountPaths)
         .forEach((path, capabilities) -> {
-          if (!CLUSTER_WIDE.matcher(path).lookingAt()) {
+          if (!CLUSTER_WIDE_PATH.matcher(path).lookingAt()) {
             rules.put(namespace + path, capabilities);
           }
         });
     return rules;
   }
 
-  public static Set<String> inMount() {
+  public static Set<String> mountCapabilities() {
     return new LinkedHashSet<>(List.of("create", "read", "update", "list"));
   }
 
   /** Returns rules as HCL, one on each line. */
-  public static String policy(Map<String, Set<String>> rules) {
+  public static String formatPolicy(Map<String, Set<String>> rules) {
     return rules.entrySet().stream()
         .map(rule ->
             "path %s { capabilities = [\"%s\"] }\n"

@@ -15,58 +15,58 @@ import vaultsnapshot.vault.DataApi;
  * it don't respond until it is sealed and unsealed again.
  *
  * @param path the namespace's path, with a trailing slash
- * @param children the paths of all namespaces below it
+ * @param descendantPaths the paths of all namespaces below it
  */
-public record SelfSealedNamespace(String path, List<String> children) {
+public record SelfSealedNamespace(String path, List<String> descendantPaths) {
   /**
    * Returns the unsealed namespaces that have their own unseal keys and child namespaces, as far as
    * the token may see them.
    */
-  public static List<SelfSealedNamespace> findAll(VaultSession cluster, TargetCluster target)
+  public static List<SelfSealedNamespace> listAll(VaultSession cluster, TargetCluster target)
       throws IOException, InterruptedException {
     if (!target.isOpenBao()) {
       return List.of();
     }
-    List<String> all =
+    List<String> allPaths =
         Task.runOrEmptyOnPermanentFailure(() -> DataApi.of(cluster, "").listNamespaces())
             .orElse(List.of());
-    List<SelfSealedNamespace> found = new ArrayList<>();
-    for (String path : all.stream().sorted().toList()) {
+    List<SelfSealedNamespace> selfSealedNamespaces = new ArrayList<>();
+    for (String path : allPaths.stream().sorted().toList()) {
       SelfSealedNamespace namespace =
           new SelfSealedNamespace(
               path,
-              all.stream()
+              allPaths.stream()
                   .filter(other -> other.startsWith(path) && !other.equals(path))
                   .sorted()
                   .toList());
-      if (!namespace.children.isEmpty() && namespace.isUnsealedWithOwnKeys(cluster)) {
-        found.add(namespace);
+      if (!namespace.descendantPaths.isEmpty() && namespace.probeIsUnsealedWithSeal(cluster)) {
+        selfSealedNamespaces.add(namespace);
       }
     }
-    return List.copyOf(found);
+    return List.copyOf(selfSealedNamespaces);
   }
 
   /** Returns the path of the parent namespace, without a trailing slash. */
-  public String parent() {
+  public String parentPath() {
     return path.replaceFirst("/?[^/]+/$", "");
   }
 
   /** Returns the last segment of the namespace's path. */
   public String name() {
-    return path.substring(parent().length()).replace("/", "");
+    return path.substring(parentPath().length()).replace("/", "");
   }
 
   /**
    * Returns whether this namespace has its own seal, and is unsealed. OpenBao rejects {@code
    * seal-status} for a namespace without its own seal, so an error counts as false.
    */
-  private boolean isUnsealedWithOwnKeys(VaultSession cluster) throws InterruptedException {
+  private boolean probeIsUnsealedWithSeal(VaultSession cluster) throws InterruptedException {
     try {
-      return DataApi.of(cluster, parent())
+      return DataApi.of(cluster, parentPath())
           .read("sys/namespaces/" + name() + "/seal-status")
           .flatMap(status -> Json.flag(status, "sealed"))
           .equals(Optional.of(false));
-    } catch (VaultException withoutKeys) {
+    } catch (VaultException noSeparateSeal) {
       return false;
     }
   }

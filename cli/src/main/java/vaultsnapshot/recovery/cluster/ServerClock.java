@@ -10,7 +10,7 @@ import vaultsnapshot.vault.StatusApi;
 /** The active node's clock, by which leases expire. This machine's clock can differ from it. */
 public final class ServerClock {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration STEP = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private ServerClock() {}
 
@@ -18,33 +18,33 @@ public final class ServerClock {
    * Estimates the server's clock with one request. The node reports whole seconds, so this can be
    * half a second off.
    */
-  public static PollingClock estimate(VaultSession cluster, PollingClock local)
+  public static PollingClock estimate(VaultSession cluster, PollingClock localClock)
       throws VaultException, InterruptedException {
-    return offsetTo(local, read(cluster, local).plusMillis(500));
+    return clockSetTo(localClock, readServerTime(cluster, localClock).plusMillis(500));
   }
 
   /** Measures the server's clock more precisely, by polling until the reported second changes. */
-  public static PollingClock measure(VaultSession cluster, PollingClock local)
+  public static PollingClock measure(VaultSession cluster, PollingClock localClock)
       throws VaultException, InterruptedException {
-    Instant first = read(cluster, local);
-    Instant limit = local.clock().instant().plusSeconds(2);
-    Instant shown = first;
-    while (shown.equals(first) && local.clock().instant().isBefore(limit)) {
-      local.sleeper().sleep(STEP);
-      shown = read(cluster, local);
+    Instant firstServerTime = readServerTime(cluster, localClock);
+    Instant deadline = localClock.clock().instant().plusSeconds(2);
+    Instant serverTime = firstServerTime;
+    while (serverTime.equals(firstServerTime) && localClock.clock().instant().isBefore(deadline)) {
+      localClock.sleeper().sleep(POLL_INTERVAL);
+      serverTime = readServerTime(cluster, localClock);
     }
-    return offsetTo(local, shown);
+    return clockSetTo(localClock, serverTime);
   }
 
-  private static Instant read(VaultSession cluster, PollingClock local)
+  private static Instant readServerTime(VaultSession cluster, PollingClock localClock)
       throws VaultException, InterruptedException {
     return new StatusApi(cluster.withTimeout(RESPONSE_TIMEOUT))
         .readServerTime()
-        .orElseGet(local.clock()::instant);
+        .orElseGet(localClock.clock()::instant);
   }
 
-  private static PollingClock offsetTo(PollingClock local, Instant now) {
-    Duration ahead = Duration.between(local.clock().instant(), now);
-    return new PollingClock(InstantSource.offset(local.clock(), ahead), local.sleeper());
+  private static PollingClock clockSetTo(PollingClock localClock, Instant serverTime) {
+    Duration offset = Duration.between(localClock.clock().instant(), serverTime);
+    return new PollingClock(InstantSource.offset(localClock.clock(), offset), localClock.sleeper());
   }
 }

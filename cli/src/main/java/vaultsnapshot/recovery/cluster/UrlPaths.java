@@ -12,12 +12,13 @@ public final class UrlPaths {
    * Matches what a request's path can't contain: empty segments and the segments "." and "..",
    * which servers reject or redirect, and unprintable characters, which they reject.
    */
-  private static final Pattern UNUSABLE = Pattern.compile("//|/\\.\\.?(/|$)|[\\p{C}\\p{Z}&&[^ ]]");
+  private static final Pattern UNUSABLE_PATH_PART =
+      Pattern.compile("//|/\\.\\.?(/|$)|[\\p{C}\\p{Z}&&[^ ]]");
 
   private UrlPaths() {}
 
   public static boolean worksInRequest(String path) {
-    return !UNUSABLE.matcher(path).find();
+    return !UNUSABLE_PATH_PART.matcher(path).find();
   }
 
   /**

@@ -24,14 +24,15 @@ import vaultsnapshot.vault.StatusApi;
  * show those writes.
  */
 public final class WriteCounters implements AutoCloseable {
-  private static final String MARK_CREATED = "route.create.cubbyhole-";
+  private static final String MARKER_CREATE_METRIC = "route.create.cubbyhole-";
 
   /**
-   * The counts that the test writes in {@code probe()} must produce. There are two deletes, because
-   * a marker from an earlier run is deleted first.
+   * The counts that the test writes in {@code sendTestWrites()} must produce. There are two
+   * deletes, because a marker from an earlier run is deleted first.
    */
   private static final Map<String, Long> TEST_WRITE_COUNTS =
-      Map.of(MARK_CREATED, 1L, "route.update.cubbyhole-", 1L, "route.delete.cubbyhole-", 2L);
+      Map.of(
+          MARKER_CREATE_METRIC, 1L, "route.update.cubbyhole-", 1L, "route.delete.cubbyhole-", 2L);
 
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -39,22 +40,22 @@ public final class WriteCounters implements AutoCloseable {
    * How long to wait for {@code sys/metrics} to show a new interval. It is three intervals, because
    * a node that has just started shows its first interval until its second one has finished.
    */
-  private static final Duration CHANGE_LIMIT = MetricsInterval.LENGTH.multipliedBy(3);
+  private static final Duration NEW_INTERVAL_TIMEOUT = MetricsInterval.LENGTH.multipliedBy(3);
 
-  private static final Duration BACKGROUND_STEP = Duration.ofSeconds(2);
-  private static final Duration SLOW_STEP = Duration.ofMillis(500);
-  private static final Duration FAST_STEP = Duration.ofMillis(30);
+  private static final Duration BACKGROUND_POLL_DELAY = Duration.ofSeconds(2);
+  private static final Duration SLOW_POLL_DELAY = Duration.ofMillis(500);
+  private static final Duration FAST_POLL_DELAY = Duration.ofMillis(30);
 
   /**
    * How close to the end of a metrics interval polling speeds up. A write after the end isn't in
    * that interval's counters, so any delay in noticing the end could hide one.
    */
-  private static final Duration NEAR_THE_END = Duration.ofMillis(1_500);
+  private static final Duration FAST_POLL_WINDOW = Duration.ofMillis(1_500);
 
   private final VaultSession cluster;
-  private final PollingClock serverTime;
+  private final PollingClock serverClock;
   private final NavigableMap<Instant, MetricsInterval> intervals = new ConcurrentSkipListMap<>();
-  private final Thread reader = Thread.ofVirtual().unstarted(this::readUntilClosed);
+  private final Thread pollingThread = Thread.ofVirtual().unstarted(this::readUntilClosed);
   private volatile Instant countingSince = Instant.MAX;
 
   /** Why the counters can't be used to detect writes. */
@@ -77,21 +78,21 @@ public final class WriteCounters implements AutoCloseable {
    * Raft index instead.
    */
   public static final class UnusableException extends Exception {
-    private final UnusableReason problem;
+    private final UnusableReason reason;
 
-    private UnusableException(UnusableReason problem) {
-      this.problem = problem;
+    private UnusableException(UnusableReason reason) {
+      this.reason = reason;
     }
   }
 
   /**
    * Creates counters that haven't started counting yet.
    *
-   * @param serverTime the active node's clock, as measured by {@link ServerClock}
+   * @param serverClock the active node's clock, as measured by {@link ServerClock}
    */
-  public WriteCounters(VaultSession cluster, PollingClock serverTime) {
+  public WriteCounters(VaultSession cluster, PollingClock serverClock) {
     this.cluster = cluster;
-    this.serverTime = serverTime;
+    this.serverClock = serverClock;
   }
 
   /**
@@ -99,17 +100,17 @@ public final class WriteCounters implements AutoCloseable {
    * long as one metrics interval.
    */
   public static Optional<UnusableReason> findUnusableReason(
-      VaultSession cluster, PollingClock serverTime) throws InterruptedException {
-    try (WriteCounters counters = new WriteCounters(cluster, serverTime)) {
-      counters.countingSince = counters.read().start();
-      counters.probe();
+      VaultSession cluster, PollingClock serverClock) throws InterruptedException {
+    try (WriteCounters counters = new WriteCounters(cluster, serverClock)) {
+      counters.countingSince = counters.readAndStoreInterval().start();
+      counters.sendTestWrites();
       // Poll slowly. This runs before the pause exempts sys/metrics, so fast polling could exceed
       // one of the cluster's own rate limit quotas.
-      counters.awaitEndOfInterval(SLOW_STEP);
-      verifyAndSubtractOwn(counters.sum(), TEST_WRITE_COUNTS);
+      counters.awaitEndOfInterval(SLOW_POLL_DELAY);
+      verifyAndSubtractCounts(counters.sumCounts(), TEST_WRITE_COUNTS);
       return Optional.empty();
     } catch (UnusableException unusable) {
-      return Optional.of(unusable.problem);
+      return Optional.of(unusable.reason);
     }
   }
 
@@ -117,10 +118,10 @@ public final class WriteCounters implements AutoCloseable {
   public void start() throws UnusableException, InterruptedException {
     awaitEndOfInterval();
     countingSince = intervals.lastKey().plus(MetricsInterval.LENGTH);
-    probe();
+    sendTestWrites();
     // Poll in the background: the node reports only its last interval, and taking a snapshot can
     // last minutes.
-    reader.start();
+    pollingThread.start();
   }
 
   /**
@@ -129,25 +130,25 @@ public final class WriteCounters implements AutoCloseable {
    * @return a time up to which all finished requests are counted
    */
   public Instant awaitEndOfInterval() throws UnusableException, InterruptedException {
-    return awaitEndOfInterval(FAST_STEP);
+    return awaitEndOfInterval(FAST_POLL_DELAY);
   }
 
-  private Instant awaitEndOfInterval(Duration stepNearEnd)
+  private Instant awaitEndOfInterval(Duration pollDelayNearEnd)
       throws UnusableException, InterruptedException {
-    Instant counted = serverTime.clock().instant();
-    Instant limit = counted.plus(CHANGE_LIMIT);
-    Instant shown = read().start();
-    while (counted.isBefore(limit)) {
-      Duration left = MetricsInterval.untilNext(serverTime.clock().instant());
-      boolean isNear =
-          left.compareTo(NEAR_THE_END) < 0
-              || MetricsInterval.LENGTH.minus(left).compareTo(NEAR_THE_END) < 0;
-      serverTime.sleeper().sleep(isNear ? stepNearEnd : SLOW_STEP);
-      Instant asked = serverTime.clock().instant();
-      if (read().start().isAfter(shown)) {
-        return counted;
+    Instant countedUpTo = serverClock.clock().instant();
+    Instant deadline = countedUpTo.plus(NEW_INTERVAL_TIMEOUT);
+    Instant shownIntervalStart = readAndStoreInterval().start();
+    while (countedUpTo.isBefore(deadline)) {
+      Duration timeLeft = MetricsInterval.timeUntilNextInterval(serverClock.clock().instant());
+      boolean isNearBoundary =
+          timeLeft.compareTo(FAST_POLL_WINDOW) < 0
+              || MetricsInterval.LENGTH.minus(timeLeft).compareTo(FAST_POLL_WINDOW) < 0;
+      serverClock.sleeper().sleep(isNearBoundary ? pollDelayNearEnd : SLOW_POLL_DELAY);
+      Instant polledAt = serverClock.clock().instant();
+      if (readAndStoreInterval().start().isAfter(shownIntervalStart)) {
+        return countedUpTo;
       }
-      counted = asked;
+      countedUpTo = polledAt;
     }
     throw new UnusableException(UnusableReason.INCOMPLETE);
   }
@@ -158,39 +159,40 @@ public final class WriteCounters implements AutoCloseable {
    * the restore has created since.
    */
   public Map<String, Long> readCountsOfOtherClients() throws UnusableException {
-    Map<String, Long> own = new TreeMap<>(TEST_WRITE_COUNTS);
-    own.merge(MARK_CREATED, 1L, Long::sum);
-    return verifyAndSubtractOwn(sum(), own);
+    Map<String, Long> commandCounts = new TreeMap<>(TEST_WRITE_COUNTS);
+    commandCounts.merge(MARKER_CREATE_METRIC, 1L, Long::sum);
+    return verifyAndSubtractCounts(sumCounts(), commandCounts);
   }
 
-  private Map<String, Long> sum() throws UnusableException {
-    Map<String, Long> sum = new TreeMap<>();
-    Instant expected = countingSince;
+  private Map<String, Long> sumCounts() throws UnusableException {
+    Map<String, Long> totals = new TreeMap<>();
+    Instant expectedStart = countingSince;
     for (MetricsInterval interval : intervals.tailMap(countingSince).values()) {
-      if (!interval.start().equals(expected)) {
+      if (!interval.start().equals(expectedStart)) {
         throw new UnusableException(UnusableReason.INCOMPLETE);
       }
-      interval.counts().forEach((name, count) -> sum.merge(name, count, Long::sum));
-      expected = expected.plus(MetricsInterval.LENGTH);
+      interval.counts().forEach((name, count) -> totals.merge(name, count, Long::sum));
+      expectedStart = expectedStart.plus(MetricsInterval.LENGTH);
     }
-    return sum;
+    return totals;
   }
 
-  private static Map<String, Long> verifyAndSubtractOwn(
-      Map<String, Long> all, Map<String, Long> own) throws UnusableException {
-    Map<String, Long> others = new TreeMap<>(all);
-    own.forEach((name, count) -> others.merge(name, -count, Long::sum));
-    boolean showsLookup =
-        all.containsKey("token.lookup")
-            && all.keySet().stream().anyMatch(name -> name.startsWith("expire.fetch-lease-times"));
-    if (!showsLookup || others.values().stream().anyMatch(count -> count < 0)) {
+  private static Map<String, Long> verifyAndSubtractCounts(
+      Map<String, Long> allCounts, Map<String, Long> commandCounts) throws UnusableException {
+    Map<String, Long> clientCounts = new TreeMap<>(allCounts);
+    commandCounts.forEach((name, count) -> clientCounts.merge(name, -count, Long::sum));
+    boolean showsTokenLookup =
+        allCounts.containsKey("token.lookup")
+            && allCounts.keySet().stream()
+                .anyMatch(name -> name.startsWith("expire.fetch-lease-times"));
+    if (!showsTokenLookup || clientCounts.values().stream().anyMatch(count -> count < 0)) {
       throw new UnusableException(UnusableReason.INCOMPLETE);
     }
-    others.values().removeIf(count -> count == 0);
-    return others;
+    clientCounts.values().removeIf(count -> count == 0);
+    return clientCounts;
   }
 
-  private void probe() throws UnusableException, InterruptedException {
+  private void sendTestWrites() throws UnusableException, InterruptedException {
     DataApi api = DataApi.of(cluster, "").withTimeout(RESPONSE_TIMEOUT);
     try {
       new StatusApi(cluster.withTimeout(RESPONSE_TIMEOUT)).read(VaultOperation.LOOK_UP_TOKEN);
@@ -198,12 +200,12 @@ public final class WriteCounters implements AutoCloseable {
       api.write(ClientPause.MARKER_PATH, Json.of("probe", 1));
       api.write(ClientPause.MARKER_PATH, Json.of("probe", 2));
       api.delete(ClientPause.MARKER_PATH);
-    } catch (VaultException refused) {
+    } catch (VaultException writeFailure) {
       throw new UnusableException(UnusableReason.NO_PROBE);
     }
   }
 
-  private MetricsInterval read() throws UnusableException, InterruptedException {
+  private MetricsInterval readAndStoreInterval() throws UnusableException, InterruptedException {
     try {
       MetricsInterval interval =
           new StatusApi(cluster.withTimeout(RESPONSE_TIMEOUT))
@@ -220,9 +222,9 @@ public final class WriteCounters implements AutoCloseable {
   private void readUntilClosed() {
     while (true) {
       try {
-        Thread.sleep(BACKGROUND_STEP);
-        read();
-      } catch (UnusableException missed) {
+        Thread.sleep(BACKGROUND_POLL_DELAY);
+        readAndStoreInterval();
+      } catch (UnusableException pollFailure) {
         // Ignore the failure and keep polling. If a whole interval is missed, sum() detects the
         // gap.
       } catch (InterruptedException closed) {
@@ -233,6 +235,6 @@ public final class WriteCounters implements AutoCloseable {
 
   @Override
   public void close() {
-    reader.interrupt();
+    pollingThread.interrupt();
   }
 }

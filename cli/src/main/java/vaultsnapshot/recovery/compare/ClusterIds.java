@@ -14,9 +14,9 @@ public interface ClusterIds {
    * Returns whether an item with this ID exists in the running cluster, or empty if that can't be
    * found out.
    *
-   * @param owner the item that had the ID in the snapshot being recovered from, if there was one
+   * @param oldOwner the item that had the ID in the snapshot being recovered from, if there was one
    */
-  Optional<Boolean> has(String id, Optional<IdOwner> owner)
+  Optional<Boolean> has(String id, Optional<IdOwner> oldOwner)
       throws IOException, InterruptedException;
 
   /** Returns the items that refer to an ID. */

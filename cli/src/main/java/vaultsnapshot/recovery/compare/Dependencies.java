@@ -22,12 +22,12 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  * that they exist. A dependency's ID consists of its mount and its name.
  */
 public final class Dependencies {
-  private static final String KMS_CONFIGS = "sys/external-keys/configs/";
+  private static final String KMS_CONFIGS_PREFIX = "sys/external-keys/configs/";
 
   /**
    * Matches the storage keys, relative to their mount, of the items that other items can depend on.
    */
-  private static final Pattern NEEDED =
+  private static final Pattern DEPENDENCY_STORAGE_KEY =
       Pattern.compile(
           "(oidc_tokens/named_keys|oidc_provider/(assignment|scope)|config|external-keys)/.+");
 
@@ -38,25 +38,27 @@ public final class Dependencies {
    * can depend on its kind of item.
    */
   static Optional<String> idOf(ItemPart item, NamespacedMount mount) {
-    boolean canBeNeeded =
+    boolean canBeDependency =
         mount.entry().typeWithoutNsPrefix().matches("identity|database|system")
-            && NEEDED.matcher(item.parsedKey().relativeKey()).matches();
-    return canBeNeeded ? Optional.of(id(mount, item.parsedKey().itemName())) : Optional.empty();
+            && DEPENDENCY_STORAGE_KEY.matcher(item.parsedKey().relativeKey()).matches();
+    return canBeDependency
+        ? Optional.of(dependencyId(mount, item.parsedKey().itemName()))
+        : Optional.empty();
   }
 
   /**
    * Returns the dependency ID of the item with this name in the mount. A built-in mount is
    * identified by its path, and any other mount by its UUID, because it can be moved.
    */
-  private static String id(NamespacedMount mount, String name) {
+  private static String dependencyId(NamespacedMount mount, String name) {
     return (mount.entry().existsInEveryNamespace() ? mount.pathText() : mount.uuid() + "/") + name;
   }
 
   /** Returns the dependency IDs of the items that the given item doesn't work without. */
-  public static Set<String> of(ItemPart item, NamespacedMount mount) {
+  public static Set<String> idsNeededBy(ItemPart item, NamespacedMount mount) {
     JsonObject fields = item.fields();
     if (item.type().holdsKeyMaterial()) {
-      return ofKey(mount, fields);
+      return externalKeyPathsOf(mount, fields);
     }
     List<String> names = new ArrayList<>();
     switch (mount.entry().typeWithoutNsPrefix()) {
@@ -74,21 +76,22 @@ public final class Dependencies {
       }
       default -> {}
     }
-    return names.stream().map(name -> id(mount, name)).collect(Collectors.toSet());
+    return names.stream().map(name -> dependencyId(mount, name)).collect(Collectors.toSet());
   }
 
   /**
    * Returns the Vault paths of the OpenBao external keys that a PKI key, or the versions of a
    * transit key, depend on. Their field {@code external_key_ref} has the form CONFIG:KEY.
    */
-  public static Set<String> ofKey(NamespacedMount mount, JsonObject key) {
+  public static Set<String> externalKeyPathsOf(NamespacedMount mount, JsonObject key) {
     JsonObject versions = Json.objectOrEmpty(key, "keys");
     return Stream.concat(
             Stream.of(key),
             versions.keySet().stream().map(number -> Json.objectOrEmpty(versions, number)))
-        .map(each -> Json.text(each, "external_key_ref").orElse("").strip())
+        .map(keyOrVersion -> Json.text(keyOrVersion, "external_key_ref").orElse("").strip())
         .filter(reference -> !reference.isEmpty())
-        .map(reference -> mount.namespacePrefix() + KMS_CONFIGS + reference.replace(":", "/keys/"))
+        .map(reference ->
+            mount.namespacePrefix() + KMS_CONFIGS_PREFIX + reference.replace(":", "/keys/"))
         .collect(Collectors.toSet());
   }
 
@@ -96,15 +99,16 @@ public final class Dependencies {
    * Returns the Vault paths of the external keys that OpenBao deletes together with an item. This
    * is empty unless the item is an external KMS config.
    */
-  public static Set<String> deletedWith(ParsedStorageKey item, OpenSnapshot snapshot)
+  public static Set<String> externalKeysDeletedWith(ParsedStorageKey item, OpenSnapshot snapshot)
       throws IOException {
-    Set<String> keys = new HashSet<>();
-    if (item.storageKey().matches("(namespaces/[^/]+/)?" + KMS_CONFIGS + ".+")) {
+    Set<String> externalKeyPaths = new HashSet<>();
+    if (item.storageKey().matches("(namespaces/[^/]+/)?" + KMS_CONFIGS_PREFIX + ".+")) {
       String prefix = item.storageKey().replaceFirst("/configs/", "/keys/") + "/";
       snapshot.scan(
           List.of(prefix),
-          (key, _) -> keys.add(item.path() + "/keys/" + key.substring(prefix.length())));
+          (key, _) ->
+              externalKeyPaths.add(item.path() + "/keys/" + key.substring(prefix.length())));
     }
-    return keys;
+    return externalKeyPaths;
   }
 }

@@ -41,12 +41,12 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 public record Difference(
     State state,
     long liveValuesHash,
-    List<FieldDiff> fields,
+    List<FieldDiff> fieldDiffs,
     List<Note> remarks,
     List<Note> omissions,
     List<Note> problems,
     Set<Mark> marks,
-    Optional<FormerVersion> formerVersion,
+    Optional<FormerVersion> formerKvVersion,
     List<FullPath> writtenPaths,
     Optional<List<FieldDiff>> diffFromReplacedItem) {
 
@@ -122,8 +122,8 @@ public record Difference(
         Optional.empty());
   }
 
-  public static Difference ofFields(State whenDifferent, List<FieldDiff> fields) {
-    return SAME.withFields(whenDifferent, fields);
+  public static Difference ofFields(State stateIfDifferent, List<FieldDiff> fieldDiffs) {
+    return SAME.withFields(stateIfDifferent, fieldDiffs);
   }
 
   public static Difference notWrittenBecause(Note reason) {
@@ -133,41 +133,42 @@ public record Difference(
   /**
    * Returns this difference with more fields that the write changes.
    *
-   * @param whenDifferent the new state if the item counted as the same so far, and there is a field
-   *     to add
+   * @param stateIfDifferent the new state if the item counted as the same so far, and there is a
+   *     field to add
    */
-  public Difference withFields(State whenDifferent, List<FieldDiff> more) {
-    return more.isEmpty()
+  public Difference withFields(State stateIfDifferent, List<FieldDiff> extraDiffs) {
+    return extraDiffs.isEmpty()
         ? this
         : withComparison(
-            state == State.SAME ? whenDifferent : state,
+            state == State.SAME ? stateIfDifferent : state,
             liveValuesHash,
-            join(fields, more),
+            concatDistinct(fieldDiffs, extraDiffs),
             remarks);
   }
 
-  public Difference withOmissions(List<Note> parts) {
-    return withLossesAndProblems(join(omissions, parts), problems);
+  public Difference withOmissions(List<Note> extraOmissions) {
+    return withOmissionsAndProblems(concatDistinct(omissions, extraOmissions), problems);
   }
 
   public Difference withoutOmissions() {
-    return withLossesAndProblems(List.of(), problems);
+    return withOmissionsAndProblems(List.of(), problems);
   }
 
-  public Difference withProblems(List<Note> reasons) {
-    return withLossesAndProblems(omissions, join(problems, reasons));
+  public Difference withProblems(List<Note> extraProblems) {
+    return withOmissionsAndProblems(omissions, concatDistinct(problems, extraProblems));
   }
 
   /**
    * Returns this difference with more remarks, each of which describes a change that the write
    * makes.
    *
-   * @param whenDifferent the new state if the item counted as the same so far, and there is a
+   * @param stateIfDifferent the new state if the item counted as the same so far, and there is a
    *     remark to add
    */
-  public Difference withRemarks(State whenDifferent, List<Note> changes) {
-    State joined = state == State.SAME && !changes.isEmpty() ? whenDifferent : state;
-    return withComparison(joined, liveValuesHash, fields, join(remarks, changes));
+  public Difference withRemarks(State stateIfDifferent, List<Note> extraRemarks) {
+    State newState = state == State.SAME && !extraRemarks.isEmpty() ? stateIfDifferent : state;
+    return withComparison(
+        newState, liveValuesHash, fieldDiffs, concatDistinct(remarks, extraRemarks));
   }
 
   public Difference withWrittenPaths(List<FullPath> paths) {
@@ -176,13 +177,13 @@ public record Difference(
         : new Difference(
             state,
             liveValuesHash,
-            fields,
+            fieldDiffs,
             remarks,
             omissions,
             problems,
             marks,
-            formerVersion,
-            join(writtenPaths, paths),
+            formerKvVersion,
+            concatDistinct(writtenPaths, paths),
             diffFromReplacedItem);
   }
 
@@ -191,7 +192,7 @@ public record Difference(
     return new Difference(
         state,
         liveValuesHash,
-        fields,
+        fieldDiffs,
         remarks,
         omissions,
         problems,
@@ -206,28 +207,28 @@ public record Difference(
     return new Difference(
         state,
         liveValuesHash,
-        fields,
+        fieldDiffs,
         remarks,
         omissions,
         problems,
         marks,
-        formerVersion,
+        formerKvVersion,
         writtenPaths,
         comparison.or(() -> diffFromReplacedItem));
   }
 
   public Difference withMark(Mark mark) {
-    Set<Mark> all = EnumSet.of(mark);
-    all.addAll(marks);
+    Set<Mark> newMarks = EnumSet.of(mark);
+    newMarks.addAll(marks);
     return new Difference(
         state,
         liveValuesHash,
-        fields,
+        fieldDiffs,
         remarks,
         omissions,
         problems,
-        all,
-        formerVersion,
+        newMarks,
+        formerKvVersion,
         writtenPaths,
         diffFromReplacedItem);
   }
@@ -236,10 +237,10 @@ public record Difference(
    * Returns this difference of an existing KV v2 secret, marked by what the write does to its
    * history.
    */
-  public Difference withEffectOnHistory(boolean isKept) {
+  public Difference withEffectOnHistory(boolean keepsHistory) {
     return state == State.SAME
         ? this
-        : withMark(isKept ? Mark.KEEPS_HISTORY : Mark.REPLACES_HISTORY);
+        : withMark(keepsHistory ? Mark.KEEPS_HISTORY : Mark.REPLACES_HISTORY);
   }
 
   /**
@@ -252,35 +253,39 @@ public record Difference(
       return withMark(Mark.CREATED_AGAIN);
     }
     return withComparison(
-            state, liveValuesHash, fields, join(List.of(SideEffect.RECREATED.note()), remarks))
+            state,
+            liveValuesHash,
+            fieldDiffs,
+            concatDistinct(List.of(SideEffect.RECREATED.note()), remarks))
         .withMark(Mark.CREATED_AGAIN);
   }
 
   /**
    * Returns this difference with the item's values in the running cluster added to its hash, {@code
-   * seen}. The hash reveals a later edit of the same fields, which the remarks alone wouldn't.
+   * newLiveValuesHash}. The hash reveals a later edit of the same fields, which the remarks alone
+   * wouldn't.
    */
-  public Difference withLiveValuesHashed(Object... live) {
+  public Difference withLiveValuesHashed(Object... liveValues) {
     if (state == State.SAME) {
       return this;
     }
     String text =
-        Stream.of(live)
-            .map(StateText::of)
+        Stream.of(liveValues)
+            .map(StateText::serialize)
             .collect(Collectors.joining("", liveValuesHash + " ", ""));
     byte[] hash = Sha256.newDigest().digest(text.getBytes(UTF_8));
-    return withComparison(state, ByteBuffer.wrap(hash).getLong(), fields, remarks);
+    return withComparison(state, ByteBuffer.wrap(hash).getLong(), fieldDiffs, remarks);
   }
 
   /**
    * Returns whether this newly computed difference equals the one in the plan, which shows that the
    * item hasn't changed since planning.
    */
-  public boolean matchesPlanned(Difference planned) {
-    return state == planned.state
-        && liveValuesHash == planned.liveValuesHash
-        && fields.equals(planned.fields)
-        && remarks.equals(planned.remarks);
+  public boolean matchesPlanned(Difference plannedDifference) {
+    return state == plannedDifference.state
+        && liveValuesHash == plannedDifference.liveValuesHash
+        && fieldDiffs.equals(plannedDifference.fieldDiffs)
+        && remarks.equals(plannedDifference.remarks);
   }
 
   public boolean hasRemark(Note.Code remark) {
@@ -290,22 +295,23 @@ public record Difference(
   /**
    * Returns the plan's entry for writing this item.
    *
-   * @param pause whether a pause writes the item, instead of Vault's API
+   * @param needsPause whether a pause writes the item, instead of Vault's API
    */
-  public PlannedChange asChange(FullPath path, Optional<AccessChange> access, boolean pause) {
+  public PlannedChange toPlannedChange(
+      FullPath path, Optional<AccessChange> accessChange, boolean needsPause) {
     return new PlannedChange(
         path,
         action(),
-        fields,
+        fieldDiffs,
         diffFromReplacedItem,
-        omissions.isEmpty() ? remarks : join(remarks, omissions),
+        omissions.isEmpty() ? remarks : concatDistinct(remarks, omissions),
         hasRemark(SideEffect.UNRECOGNIZED_RECORD)
             ? Optional.of(AccessChange.WITHOUT_DETAILS)
-            : access,
-        pause,
+            : accessChange,
+        needsPause,
         marks.contains(Mark.REPLACES_HISTORY)
             || (!marks.contains(Mark.KEEPS_HISTORY) && action() != PlannedChange.Action.CREATE),
-        formerVersion,
+        formerKvVersion,
         writtenPaths.isEmpty() ? List.of(path) : writtenPaths,
         WriteTimes.UNKNOWN,
         liveValuesHash,
@@ -331,35 +337,35 @@ public record Difference(
   }
 
   private Difference withComparison(
-      State state, long seen, List<FieldDiff> fields, List<Note> remarks) {
+      State state, long newLiveValuesHash, List<FieldDiff> fieldDiffs, List<Note> remarks) {
     return new Difference(
         state,
-        seen,
-        fields,
+        newLiveValuesHash,
+        fieldDiffs,
         remarks,
         omissions,
         problems,
         marks,
-        formerVersion,
+        formerKvVersion,
         writtenPaths,
         diffFromReplacedItem);
   }
 
-  private Difference withLossesAndProblems(List<Note> lost, List<Note> problems) {
+  private Difference withOmissionsAndProblems(List<Note> newOmissions, List<Note> problems) {
     return new Difference(
         state,
         liveValuesHash,
-        fields,
+        fieldDiffs,
         remarks,
-        lost,
+        newOmissions,
         problems,
         marks,
-        formerVersion,
+        formerKvVersion,
         writtenPaths,
         diffFromReplacedItem);
   }
 
-  private static <T> List<T> join(List<T> first, List<T> second) {
+  private static <T> List<T> concatDistinct(List<T> first, List<T> second) {
     return Stream.concat(first.stream(), second.stream()).distinct().toList();
   }
 }

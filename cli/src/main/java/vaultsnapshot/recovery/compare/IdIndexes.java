@@ -14,43 +14,43 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  * running cluster. Most plans need neither, so each is built on first use.
  */
 public final class IdIndexes {
-  private final SnapshotMounts older;
-  private final Task<SnapshotMounts> fresh;
-  private @Nullable ReferenceIndex old;
-  private @Nullable ReferenceIndex current;
+  private final SnapshotMounts olderMounts;
+  private final Task<SnapshotMounts> freshMounts;
+  private @Nullable ReferenceIndex olderIndex;
+  private @Nullable ReferenceIndex currentIndex;
 
-  public IdIndexes(SnapshotMounts older, Task<SnapshotMounts> fresh) {
-    this.older = older;
-    this.fresh = fresh;
+  public IdIndexes(SnapshotMounts olderMounts, Task<SnapshotMounts> freshMounts) {
+    this.olderMounts = olderMounts;
+    this.freshMounts = freshMounts;
   }
 
-  ReferenceIndex old() throws IOException {
-    if (old == null) {
-      old = new ReferenceIndex(older);
+  ReferenceIndex olderIndex() throws IOException {
+    if (olderIndex == null) {
+      olderIndex = new ReferenceIndex(olderMounts);
     }
-    return old;
+    return olderIndex;
   }
 
-  ReferenceIndex current() throws IOException, InterruptedException {
-    if (current == null) {
-      current = new ReferenceIndex(fresh.run());
+  ReferenceIndex currentIndex() throws IOException, InterruptedException {
+    if (currentIndex == null) {
+      currentIndex = new ReferenceIndex(freshMounts.run());
     }
-    return current;
+    return currentIndex;
   }
 
   /**
    * Returns the IDs that are created and removed by recovering a whole mount.
    *
-   * @param original the mount in the snapshot being recovered from
-   * @param replaced the empty mounts in the running cluster that the recovered mount replaces
+   * @param originalMount the mount in the snapshot being recovered from
+   * @param replacedMounts the empty mounts in the running cluster that the recovered mount replaces
    */
   public ReferenceChange changeOfWholeMount(
-      NamespacedMount original, List<NamespacedMount> replaced)
+      NamespacedMount originalMount, List<NamespacedMount> replacedMounts)
       throws IOException, InterruptedException {
-    Set<String> removed = new HashSet<>();
-    for (NamespacedMount mount : replaced) {
-      removed.addAll(current().idsIn(mount));
+    Set<String> removedIds = new HashSet<>();
+    for (NamespacedMount mount : replacedMounts) {
+      removedIds.addAll(currentIndex().idsIn(mount));
     }
-    return ReferenceChange.NONE.withItemIds(removed, old().idsIn(original));
+    return ReferenceChange.NONE.withItemIds(removedIds, olderIndex().idsIn(originalMount));
   }
 }

@@ -35,38 +35,38 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
  * records are written whole, or the old settings are combined with the current credentials.
  */
 final class ItemOverwrite {
-  private final StoredItem old;
-  private final StoredItem current;
+  private final StoredItem oldItem;
+  private final StoredItem currentItem;
   private final boolean revertsCredentials;
   private final ItemPart currentPart;
   private final ItemComparison comparison;
 
-  ItemOverwrite(StoredItem old, StoredItem current, boolean revertsCredentials) {
-    this.old = old;
-    this.current = current;
+  ItemOverwrite(StoredItem oldItem, StoredItem currentItem, boolean revertsCredentials) {
+    this.oldItem = oldItem;
+    this.currentItem = currentItem;
     this.revertsCredentials = revertsCredentials;
-    this.currentPart = current.mainPart().orElseThrow();
-    this.comparison = ItemComparison.backward(old.mainPart().orElseThrow(), currentPart);
+    this.currentPart = currentItem.mainPart().orElseThrow();
+    this.comparison = ItemComparison.backward(oldItem.mainPart().orElseThrow(), currentPart);
   }
 
   Write plan() throws IOException {
     List<String> lostCredentials = lostCredentials();
-    List<String> boundFields = revertsCredentials ? List.of() : boundToCurrentPassword();
-    List<FieldDiff> settings = changedSettingsExcept(boundFields);
+    List<String> boundFields = revertsCredentials ? List.of() : fieldsBoundToPassword();
+    List<FieldDiff> settingDiffs = changedSettingsExcept(boundFields);
     if (revertsCredentials
-        && ItemComparison.isTransitKeyRolledBack(old.mainPart().orElseThrow(), currentPart)) {
+        && ItemComparison.isTransitKeyRolledBack(oldItem.mainPart().orElseThrow(), currentPart)) {
       // The current key has only some of the old key's versions, so the write adds the others.
       Difference difference =
-          overwriteDifference(settings, List.of(SideEffect.ADDS_KEY_VERSIONS.note()));
+          overwriteDifference(settingDiffs, List.of(SideEffect.ADDS_KEY_VERSIONS.note()));
       return new Write(difference.withMark(Difference.Mark.CREATED_AGAIN), oldRecords());
     }
 
     boolean keepsCredentials =
-        !revertsCredentials && !currentPart.type().fieldRules().credentials().isEmpty();
+        !revertsCredentials && !currentPart.type().fieldRules().credentialFields().isEmpty();
     Write write =
         keepsCredentials
-            ? writeOldSettings(settings, lostCredentials, boundFields)
-            : writeOldRecords(settings, lostCredentials);
+            ? planOldSettings(settingDiffs, lostCredentials, boundFields)
+            : planOldRecords(settingDiffs, lostCredentials);
     return comparison.isRecreated()
         ? new Write(write.difference().asRecreated(), write.records())
         : write;
@@ -74,95 +74,105 @@ final class ItemOverwrite {
 
   /** Returns the names of the old credentials that the current item no longer has. */
   private List<String> lostCredentials() {
-    List<String> lost = old.credentialsLostIn(current);
-    if (lost.isEmpty() && revertsCredentials && isRotated()) {
+    List<String> lostNames = oldItem.credentialsLostIn(currentItem);
+    if (lostNames.isEmpty() && revertsCredentials && haveCredentialsRotated()) {
       return List.of("key material");
     }
-    return lost;
+    return lostNames;
   }
 
   private List<FieldDiff> changedSettingsExcept(List<String> boundFields) {
-    List<String> boundNames = planNames(boundFields);
+    List<String> boundNames = namesInPlan(boundFields);
     Set<String> settingNames =
         comparison.nonCredentialChanges().stream()
             .map(FieldChange::name)
             .filter(name -> !boundNames.contains(name))
             .collect(Collectors.toSet());
-    return FieldDiffs.between(currentPart.type().fieldRules(), current.fields(), old.fields())
+    return FieldDiffs.between(
+            currentPart.type().fieldRules(), currentItem.fields(), oldItem.fields())
         .stream()
         .filter(field -> settingNames.contains(field.name()))
         .toList();
   }
 
-  private Write writeOldRecords(List<FieldDiff> settings, List<String> lostCredentials) {
+  private Write planOldRecords(List<FieldDiff> settingDiffs, List<String> lostCredentials) {
     Map<String, byte[]> records = oldRecords();
-    List<Note> remarks = new ArrayList<>(describeOldCredentials(lostCredentials));
-    if (!old.id().equals(current.id())) {
+    List<Note> remarks = new ArrayList<>(oldCredentialRemarks(lostCredentials));
+    if (!oldItem.id().equals(currentItem.id())) {
       remarks.add(SideEffect.ORIGINAL_ID.note());
     }
-    boolean changesAnything = !settings.isEmpty() || !remarks.isEmpty();
-    if (revertsCredentials && changesAnything && RecordComparison.isStaticRole(old)) {
+    boolean changesAnything = !settingDiffs.isEmpty() || !remarks.isEmpty();
+    if (revertsCredentials && changesAnything && RecordComparison.isStaticRole(oldItem)) {
       remarks.add(SideEffect.ROTATES_PASSWORD.note());
     }
-    return new Write(overwriteDifference(settings, remarks), records);
+    return new Write(overwriteDifference(settingDiffs, remarks), records);
   }
 
   /** Writes the old settings with the current credentials. Only an erased password is refilled. */
-  private Write writeOldSettings(
-      List<FieldDiff> settings, List<String> lostCredentials, List<String> boundFields)
+  private Write planOldSettings(
+      List<FieldDiff> settingDiffs, List<String> lostCredentials, List<String> boundFields)
       throws IOException {
-    JsonObject mainRecord = withCurrentCredentials(boundFields);
-    List<String> refilled =
-        currentPart.type().fieldRules().erasedPasswords(old.fields(), current.fields()).stream()
-            .map(FieldRules::planName)
+    JsonObject mainRecord = recordWithCurrentCredentials(boundFields);
+    List<String> refilledPasswords =
+        currentPart
+            .type()
+            .fieldRules()
+            .erasedPasswordFields(oldItem.fields(), currentItem.fields())
+            .stream()
+            .map(FieldRules::planFieldName)
             .toList();
     List<Note> remarks =
-        refilled.isEmpty()
+        refilledPasswords.isEmpty()
             ? List.of()
-            : List.of(SideEffect.REFILLS_CREDENTIALS.noteWithValues(refilled));
+            : List.of(SideEffect.REFILLS_CREDENTIALS.noteWithValues(refilledPasswords));
     // This also changes the record, so it comes before the record is serialized.
     List<Note> problems =
-        current.parsedKey().isTransitKey()
-            ? TransitRecords.fitVersions(mainRecord, current)
+        currentItem.parsedKey().isTransitKey()
+            ? TransitRecords.copyVersionsFromArchive(mainRecord, currentItem)
             : List.of();
-    Map<String, byte[]> records = new TreeMap<>(current.records());
-    records.put(old.parsedKey().storageKey(), RecordComparison.bytes(mainRecord));
+    Map<String, byte[]> records = new TreeMap<>(currentItem.records());
+    records.put(oldItem.parsedKey().storageKey(), RecordComparison.toBytes(mainRecord));
 
-    Difference difference = overwriteDifference(settings, remarks).withProblems(problems);
+    Difference difference = overwriteDifference(settingDiffs, remarks).withProblems(problems);
     if (!boundFields.isEmpty()) {
       difference =
           difference.withProblems(
-              List.of(ItemProblem.ACCOUNT_KEPT.noteWithValues(planNames(boundFields))));
+              List.of(ItemProblem.ACCOUNT_KEPT.noteWithValues(namesInPlan(boundFields))));
     }
-    List<String> stillLost =
-        lostCredentials.stream().filter(name -> !refilled.contains(name)).toList();
+    List<String> unrecoveredCredentials =
+        lostCredentials.stream().filter(name -> !refilledPasswords.contains(name)).toList();
     // If nothing is written, no remark says that the item was created again. So list that among the
     // things that aren't recovered.
-    if (difference.state() == State.SAME && comparison.isRecreated() && !stillLost.isEmpty()) {
+    if (difference.state() == State.SAME
+        && comparison.isRecreated()
+        && !unrecoveredCredentials.isEmpty()) {
       difference = difference.withOmissions(List.of(SideEffect.RECREATED.note()));
     }
     return new Write(
-        difference.withOmissions(MergeSkipReason.KEPT_CREDENTIALS.noteIfAny(stillLost)), records);
+        difference.withOmissions(
+            MergeSkipReason.KEPT_CREDENTIALS.noteListIfAny(unrecoveredCredentials)),
+        records);
   }
 
-  private static List<String> planNames(List<String> fields) {
-    return fields.stream().map(FieldRules::planName).toList();
+  private static List<String> namesInPlan(List<String> fields) {
+    return fields.stream().map(FieldRules::planFieldName).toList();
   }
 
   /**
    * Returns the changed fields that must keep their current values, because the password that
    * belongs to them has changed too and is kept. Examples are a username, a URL and a certificate.
    */
-  private List<String> boundToCurrentPassword() {
-    FieldRules rules = old.fieldRules();
+  private List<String> fieldsBoundToPassword() {
+    FieldRules rules = oldItem.fieldRules();
     return rules.accounts().stream()
         .filter(account ->
             !rules
-                .differingFields(account.passwordFields(), old.fields(), current.fields())
+                .differingFields(account.passwordFields(), oldItem.fields(), currentItem.fields())
                 .isEmpty())
         .flatMap(account ->
             rules
-                .differingFields(account.fieldsBoundToPassword(), old.fields(), current.fields())
+                .differingFields(
+                    account.fieldsBoundToPassword(), oldItem.fields(), currentItem.fields())
                 .stream())
         .distinct()
         .toList();
@@ -172,11 +182,12 @@ final class ItemOverwrite {
    * Returns whether the credentials that the server rotates automatically differ between the item's
    * old and current state. {@code diff} ignores those credentials.
    */
-  private boolean isRotated() {
-    FieldRules rules = old.fieldRules();
-    return rules.credentials().stream()
-        .filter(rules.ignored()::contains)
-        .anyMatch(field -> !Objects.equals(old.fields().get(field), current.fields().get(field)));
+  private boolean haveCredentialsRotated() {
+    FieldRules rules = oldItem.fieldRules();
+    return rules.credentialFields().stream()
+        .filter(rules.ignoredFields()::contains)
+        .anyMatch(
+            field -> !Objects.equals(oldItem.fields().get(field), currentItem.fields().get(field)));
   }
 
   /**
@@ -184,39 +195,40 @@ final class ItemOverwrite {
    * the item, such as secret IDs issued since the snapshot.
    */
   private Map<String, byte[]> oldRecords() {
-    Map<String, byte[]> records = new TreeMap<>(old.records());
+    Map<String, byte[]> records = new TreeMap<>(oldItem.records());
     // Don't bring back secret IDs that may have expired or been used up.
-    records.keySet().removeAll(old.secretIdKeysPossiblySpentBy(current));
+    records.keySet().removeAll(oldItem.secretIdKeysPossiblySpentBy(currentItem));
     if (!revertsCredentials) {
-      records.keySet().removeAll(old.extraStorageKeys());
+      records.keySet().removeAll(oldItem.extraStorageKeys());
     }
 
-    Set<String> kept = new HashSet<>();
-    if (old.secretIdPrefix().equals(current.secretIdPrefix())) {
-      kept.addAll(current.secretIdKeys(_ -> true));
+    Set<String> keptKeys = new HashSet<>();
+    if (oldItem.secretIdPrefix().equals(currentItem.secretIdPrefix())) {
+      keptKeys.addAll(currentItem.secretIdKeys(_ -> true));
     }
-    if (old.id().equals(current.id())) {
-      current.extraStorageKeys().stream()
+    if (oldItem.id().equals(currentItem.id())) {
+      currentItem.extraStorageKeys().stream()
           .filter(key -> !records.containsKey(key))
-          .forEach(kept::add);
+          .forEach(keptKeys::add);
     }
-    kept.forEach(key -> records.put(key, current.records().get(key)));
+    keptKeys.forEach(key -> records.put(key, currentItem.records().get(key)));
     return records;
   }
 
-  private List<Note> describeOldCredentials(List<String> credentials) {
+  private List<Note> oldCredentialRemarks(List<String> credentials) {
     List<Note> remarks = new ArrayList<>();
     if (!credentials.isEmpty()) {
       remarks.add(
-          holdsKey(current)
+          holdsKeyMaterial(currentItem)
               ? SideEffect.DESTROYS_KEY.note()
               : SideEffect.REPLACES_CREDENTIALS.noteWithValues(credentials));
-      if (isOverdueOidcKey(old, currentPart.takenAt())) {
+      if (isOverdueOidcKey(oldItem, currentPart.takenAt())) {
         remarks.add(SideEffect.OVERDUE_KEY.note());
       }
     }
-    if (!old.secretIdPrefix().equals(current.secretIdPrefix()) && current.secretIdCount() > 0) {
-      remarks.add(SideEffect.INVALIDATES_SECRET_IDS.note(current.secretIdCount()));
+    if (!oldItem.secretIdPrefix().equals(currentItem.secretIdPrefix())
+        && currentItem.secretIdCount() > 0) {
+      remarks.add(SideEffect.INVALIDATES_SECRET_IDS.note(currentItem.secretIdCount()));
     }
     return remarks;
   }
@@ -225,17 +237,20 @@ final class ItemOverwrite {
    * Returns the content of the item's main storage record from the older snapshot, but with the
    * current values of its credentials and of the fields that the server sets.
    *
-   * @param bound further fields that keep their current values, because they belong to the current
-   *     password
+   * @param boundFields further fields that keep their current values, because they belong to the
+   *     current password
    */
-  private JsonObject withCurrentCredentials(List<String> bound) {
-    FieldRules rules = old.fieldRules();
-    JsonObject fields = old.fields().deepCopy();
-    for (Collection<String> kept : List.of(rules.credentials(), rules.ignored(), bound)) {
-      FieldRules.copyFields(kept, current.fields().deepCopy(), fields);
+  private JsonObject recordWithCurrentCredentials(List<String> boundFields) {
+    FieldRules rules = oldItem.fieldRules();
+    JsonObject fields = oldItem.fields().deepCopy();
+    for (Collection<String> keptKeys :
+        List.of(rules.credentialFields(), rules.ignoredFields(), boundFields)) {
+      FieldRules.copyFields(keptKeys, currentItem.fields().deepCopy(), fields);
     }
     FieldRules.copyFields(
-        rules.erasedPasswords(old.fields(), current.fields()), old.fields(), fields);
+        rules.erasedPasswordFields(oldItem.fields(), currentItem.fields()),
+        oldItem.fields(),
+        fields);
     return rules.unflatten(fields);
   }
 
@@ -247,7 +262,7 @@ final class ItemOverwrite {
             .isPresent();
   }
 
-  private static boolean holdsKey(StoredItem item) {
+  private static boolean holdsKeyMaterial(StoredItem item) {
     RecordType type = item.parsedKey().type();
     return type.holdsKeyMaterial()
         || type.form() == RecordType.Form.OIDC_KEY

@@ -8,7 +8,8 @@ import vaultsnapshot.core.tasks.IoRunnable;
  * @param write the action that writes the item from the snapshot. It replaces exactly the state
  *     that was compared, and uses check-and-set where Vault supports it
  */
-public record LiveComparison(Difference difference, ReferenceChange references, IoRunnable write) {
+public record LiveComparison(
+    Difference difference, ReferenceChange referenceChange, IoRunnable write) {
   public LiveComparison(Difference difference, IoRunnable write) {
     this(difference, ReferenceChange.NONE, write);
   }
@@ -17,11 +18,11 @@ public record LiveComparison(Difference difference, ReferenceChange references, 
    * Returns a comparison whose write does nothing, for an item that needs no write or can't be
    * written.
    */
-  public static LiveComparison of(Difference difference) {
+  public static LiveComparison withoutWrite(Difference difference) {
     return new LiveComparison(difference, () -> {});
   }
 
-  public LiveComparison with(Difference other) {
-    return new LiveComparison(other, references, write);
+  public LiveComparison withDifference(Difference newDifference) {
+    return new LiveComparison(newDifference, referenceChange, write);
   }
 }

@@ -12,7 +12,7 @@ import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
  */
 public final class OneWaySettings {
   /** The path of a PKI engine's cluster URLs, both in the API and in storage. */
-  public static final String PKI_ADDRESSES = "config/cluster";
+  public static final String PKI_CLUSTER_CONFIG_PATH = "config/cluster";
 
   private OneWaySettings() {}
 
@@ -20,31 +20,35 @@ public final class OneWaySettings {
    * Returns whether reverting an item from its current fields to its old ones needs a pause,
    * because Vault's API can't make that change.
    */
-  public static boolean needsPause(ParsedStorageKey item, JsonObject old, JsonObject now) {
-    return item.isTransitKey()
-        ? !flagsToTurnOff(old, now).isEmpty()
-        : item.relativeKey().equals(PKI_ADDRESSES) && !urlFieldsToUnset(old, now).isEmpty();
+  public static boolean needsPause(
+      ParsedStorageKey parsedKey, JsonObject oldFields, JsonObject currentFields) {
+    return parsedKey.isTransitKey()
+        ? !flagsToTurnOff(oldFields, currentFields).isEmpty()
+        : parsedKey.relativeKey().equals(PKI_CLUSTER_CONFIG_PATH)
+            && !urlFieldsToUnset(oldFields, currentFields).isEmpty();
   }
 
   /**
-   * Returns the transit key settings that were off in {@code old} and are on in {@code now}, and
-   * that Vault's API can't turn off again.
+   * Returns the transit key settings that were off in {@code oldFields} and are on in {@code
+   * currentFields}, and that Vault's API can't turn off again.
    */
-  public static List<String> flagsToTurnOff(JsonObject old, JsonObject now) {
-    return setSince(old, now, "exportable", "allow_plaintext_backup");
+  public static List<String> flagsToTurnOff(JsonObject oldFields, JsonObject currentFields) {
+    return newlySetFields(oldFields, currentFields, "exportable", "allow_plaintext_backup");
   }
 
   /**
-   * Returns the cluster URL fields of a PKI engine that were unset in {@code old} and are set in
-   * {@code now}. Vault's API can't unset them again.
+   * Returns the cluster URL fields of a PKI engine that were unset in {@code oldFields} and are set
+   * in {@code currentFields}. Vault's API can't unset them again.
    */
-  public static List<String> urlFieldsToUnset(JsonObject old, JsonObject now) {
-    return setSince(old, now, "path", "aia_path");
+  public static List<String> urlFieldsToUnset(JsonObject oldFields, JsonObject currentFields) {
+    return newlySetFields(oldFields, currentFields, "path", "aia_path");
   }
 
-  private static List<String> setSince(JsonObject old, JsonObject now, String... fields) {
-    return Stream.of(fields)
-        .filter(name -> FieldRules.isSet(now.get(name)) && !FieldRules.isSet(old.get(name)))
+  private static List<String> newlySetFields(
+      JsonObject oldFields, JsonObject currentFields, String... fieldNames) {
+    return Stream.of(fieldNames)
+        .filter(name ->
+            FieldRules.isSet(currentFields.get(name)) && !FieldRules.isSet(oldFields.get(name)))
         .toList();
   }
 }

@@ -41,8 +41,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * server can tidy them away at any time.
  */
 public final class RecordComparison {
-  private final Optional<StoredItem> old;
-  private final Optional<StoredItem> now;
+  private final Optional<StoredItem> oldItem;
+  private final Optional<StoredItem> liveItem;
   private final boolean revertsCredentials;
   private final Write write;
 
@@ -57,79 +57,84 @@ public final class RecordComparison {
   /**
    * Compares an item's two states.
    *
-   * @param old the item in the older snapshot; empty for settings that weren't stored there, and so
-   *     had their defaults
-   * @param now what the running cluster has in its place: the same item, one that was created again
-   *     under its name, or the records that its deletion left behind
-   * @param oldCredentials whether the item's credentials are reverted too
+   * @param oldItem the item in the older snapshot; empty for settings that weren't stored there,
+   *     and so had their defaults
+   * @param liveItem what the running cluster has in its place: the same item, one that was created
+   *     again under its name, or the records that its deletion left behind
+   * @param wantsOldCredentials whether the item's credentials are reverted too
    */
   public RecordComparison(
-      Optional<StoredItem> old, Optional<StoredItem> now, boolean oldCredentials)
+      Optional<StoredItem> oldItem, Optional<StoredItem> liveItem, boolean wantsOldCredentials)
       throws IOException {
-    this.old = old;
-    this.now = now;
+    this.oldItem = oldItem;
+    this.liveItem = liveItem;
     // Use the old credentials even without being asked if the item is missing, or if the current
     // item has another ID. The current credentials can't be kept under the old ID.
     this.revertsCredentials =
-        oldCredentials || !exists() || (old.isPresent() && !old.get().id().equals(now.get().id()));
-    if (old.isEmpty()) {
-      this.write = resetToDefaults(now.orElseThrow());
-    } else if (exists()) {
-      this.write = new ItemOverwrite(old.get(), now.orElseThrow(), revertsCredentials).plan();
+        wantsOldCredentials
+            || !existsInCluster()
+            || (oldItem.isPresent() && !oldItem.get().id().equals(liveItem.get().id()));
+    if (oldItem.isEmpty()) {
+      this.write = planResetToDefaults(liveItem.orElseThrow());
+    } else if (existsInCluster()) {
+      this.write =
+          new ItemOverwrite(oldItem.get(), liveItem.orElseThrow(), revertsCredentials).plan();
     } else {
-      this.write = recreate(old.get());
+      this.write = planRecreation(oldItem.get());
     }
   }
 
   private RecordComparison(RecordComparison original, Write write) {
-    this.old = original.old;
-    this.now = original.now;
+    this.oldItem = original.oldItem;
+    this.liveItem = original.liveItem;
     this.revertsCredentials = original.revertsCredentials;
     this.write = write;
   }
 
-  private static Write resetToDefaults(StoredItem current) {
-    List<FieldDiff> fields = FieldDiffs.between(current.fieldRules(), current.fields(), Json.of());
+  private static Write planResetToDefaults(StoredItem current) {
+    List<FieldDiff> fieldDiffs =
+        FieldDiffs.between(current.fieldRules(), current.fields(), Json.of());
     return new Write(
-        overwriteDifference(fields, List.of(SideEffect.RESETS_TO_DEFAULTS.note())), Map.of());
+        overwriteDifference(fieldDiffs, List.of(SideEffect.RESETS_TO_DEFAULTS.note())), Map.of());
   }
 
-  private static Write recreate(StoredItem old) {
-    Map<String, byte[]> records = new TreeMap<>(old.records());
-    if (old.isSettings()) {
-      List<FieldDiff> fields = FieldDiffs.between(old.fieldRules(), Json.of(), old.fields());
+  private static Write planRecreation(StoredItem oldItem) {
+    Map<String, byte[]> records = new TreeMap<>(oldItem.records());
+    if (oldItem.isSettings()) {
+      List<FieldDiff> fieldDiffs =
+          FieldDiffs.between(oldItem.fieldRules(), Json.of(), oldItem.fields());
       return new Write(
-          overwriteDifference(fields, List.of(SideEffect.REPLACES_DEFAULTS.note())), records);
+          overwriteDifference(fieldDiffs, List.of(SideEffect.REPLACES_DEFAULTS.note())), records);
     }
-    return new Write(differenceOfMissingItem(old), records);
+    return new Write(differenceOfMissingItem(oldItem), records);
   }
 
   /** Returns whether the running cluster has an item, and not only records that one left behind. */
-  private boolean exists() {
-    return now.flatMap(StoredItem::mainPart).isPresent();
+  private boolean existsInCluster() {
+    return liveItem.flatMap(StoredItem::mainPart).isPresent();
   }
 
   public Difference difference() {
-    if (!exists()) {
+    if (!existsInCluster()) {
       return write.difference();
     }
     // Hash the current fields, but leave out credentials that the write keeps, so that rotating
     // them doesn't outdate the plan.
-    StoredItem current = now.orElseThrow();
+    StoredItem current = liveItem.orElseThrow();
     FieldRules rules = current.fieldRules();
-    Map<String, JsonElement> replaced = new TreeMap<>(current.fields().asMap());
-    replaced
+    Map<String, JsonElement> replacedFields = new TreeMap<>(current.fields().asMap());
+    replacedFields
         .keySet()
         .removeIf(field ->
-            rules.credentials().contains(field)
+            rules.credentialFields().contains(field)
                 ? !revertsCredentials
-                : rules.ignored().contains(field));
-    return write.difference().withLiveValuesHashed(current.id(), replaced);
+                : rules.ignoredFields().contains(field));
+    return write.difference().withLiveValuesHashed(current.id(), replacedFields);
   }
 
   /** Returns the path of the item that the running cluster has, which may have been renamed. */
   public Optional<String> currentPath() {
-    return now.flatMap(StoredItem::mainPart).map(ItemPart::path);
+    return liveItem.flatMap(StoredItem::mainPart).map(ItemPart::path);
   }
 
   public boolean revertsCredentials() {
@@ -143,8 +148,8 @@ public final class RecordComparison {
    * @param name the current item's new name
    * @param newPath the current item's Vault path after the rename
    */
-  public RecordComparison withCurrentKeptAs(String name, FullPath newPath) throws IOException {
-    StoredItem current = now.orElseThrow();
+  public RecordComparison withCurrentRenamedTo(String name, FullPath newPath) throws IOException {
+    StoredItem current = liveItem.orElseThrow();
     String oldName = current.path().substring(current.path().lastIndexOf('/') + 1);
     Map<String, byte[]> records = new TreeMap<>(write.records());
     for (Map.Entry<String, byte[]> record : current.records().entrySet()) {
@@ -155,21 +160,21 @@ public final class RecordComparison {
         // renamed key would otherwise overwrite the recovered one.
         JsonObject json = current.json();
         json.addProperty("name", name);
-        content = bytes(json);
+        content = toBytes(json);
       }
       boolean hasNameInKey = !current.parsedKey().type().form().isStoredById();
       records.put(
           hasNameInKey ? key.substring(0, key.length() - oldName.length()) + name : key, content);
     }
 
-    Difference renaming =
+    Difference renameDifference =
         Difference.of(State.LOSES_VALUE, List.of(SideEffect.RENAMES_KEY.noteAbout(newPath)));
     // Add the remark that the key was created again only if it was. A key that was only rotated is
     // renamed too, if its old versions are requested.
     Difference difference =
         write.difference().hasRemark(SideEffect.RECREATED)
-            ? renaming.asRecreated()
-            : renaming.withMark(Difference.Mark.CREATED_AGAIN);
+            ? renameDifference.asRecreated()
+            : renameDifference.withMark(Difference.Mark.CREATED_AGAIN);
     return new RecordComparison(this, new Write(difference, records));
   }
 
@@ -177,12 +182,12 @@ public final class RecordComparison {
    * Returns the storage records to write or delete. For a deleted item, records that it has left
    * behind are written even if they are unchanged, because the server can delete them at any time.
    */
-  public List<RecordChange> changes(String path, String mountId) {
-    Map<String, byte[]> own = now.map(StoredItem::records).orElse(Map.of());
+  public List<RecordChange> recordChanges(String path, String mountId) {
+    Map<String, byte[]> own = liveItem.map(StoredItem::records).orElse(Map.of());
     Set<String> keys = new TreeSet<>(write.records().keySet());
     keys.addAll(own.keySet());
     return keys.stream()
-        .filter(key -> !exists() || !Arrays.equals(own.get(key), write.records().get(key)))
+        .filter(key -> !existsInCluster() || !Arrays.equals(own.get(key), write.records().get(key)))
         .map(key ->
             new RecordChange(
                 path,
@@ -197,27 +202,29 @@ public final class RecordComparison {
    * Returns the IDs that recovering this item creates or removes, and the references to other items
    * that it gains or loses.
    */
-  public ReferenceChange references(NamespacedMount mount) {
-    Optional<ItemPart> current = now.flatMap(StoredItem::mainPart);
-    Optional<ItemPart> written = old.flatMap(StoredItem::mainPart);
-    Set<String> idsBefore = ownIds(current, mount);
-    Set<String> idsAfter = new HashSet<>(revertsCredentials ? ownIds(written, mount) : idsBefore);
-    boolean keepsCurrent =
+  public ReferenceChange referenceChange(NamespacedMount mount) {
+    Optional<ItemPart> current = liveItem.flatMap(StoredItem::mainPart);
+    Optional<ItemPart> writtenPart = oldItem.flatMap(StoredItem::mainPart);
+    Set<String> idsBefore = idsOf(current, mount);
+    Set<String> idsAfter =
+        new HashSet<>(revertsCredentials ? idsOf(writtenPart, mount) : idsBefore);
+    boolean keepsCurrentItem =
         current.isPresent()
             && current.get().type().form().isStoredById()
             && write.records().containsKey(current.get().parsedKey().storageKey());
-    if (keepsCurrent) {
+    if (keepsCurrentItem) {
       idsAfter.addAll(idsBefore);
     }
     return ReferenceChange.between(
-            current.map(Ids::referencedBy).orElse(Set.of()),
-            written.map(Ids::referencedBy).orElse(Set.of()))
+            current.map(IdScanner::referencedBy).orElse(Set.of()),
+            writtenPart.map(IdScanner::referencedBy).orElse(Set.of()))
         .withItemIds(idsBefore, idsAfter)
-        .withDependencies(written.map(part -> Dependencies.of(part, mount)).orElse(Set.of()))
+        .withDependencies(
+            writtenPart.map(part -> Dependencies.idsNeededBy(part, mount)).orElse(Set.of()))
         .withReplacedItems(current.map(part -> Set.of(part.id())).orElse(Set.of()));
   }
 
-  private static Set<String> ownIds(Optional<ItemPart> item, NamespacedMount mount) {
+  private static Set<String> idsOf(Optional<ItemPart> item, NamespacedMount mount) {
     return item.flatMap(part -> ReferenceIndex.idOf(part, mount)).map(Set::of).orElse(Set.of());
   }
 
@@ -228,7 +235,7 @@ public final class RecordComparison {
    * @param current the running cluster's records at this item's storage keys
    */
   public boolean overwritesAnotherItemsRecord(Map<String, byte[]> current) {
-    Set<String> own = now.map(item -> item.records().keySet()).orElse(Set.of());
+    Set<String> own = liveItem.map(item -> item.records().keySet()).orElse(Set.of());
     return write.records().keySet().stream()
         .filter(key -> current.containsKey(key) && !own.contains(key))
         .anyMatch(key -> !Arrays.equals(current.get(key), write.records().get(key)));
@@ -238,8 +245,9 @@ public final class RecordComparison {
    * Returns the username or AppRole role ID that the item has after the write, by which Vault
    * tracks user lockouts. Returns empty if the item is neither a user nor an AppRole role.
    */
-  public Optional<Secret> lockoutName(Mount mount) {
-    StoredItem item = revertsCredentials && old.isPresent() ? old.get() : now.orElseThrow();
+  public Optional<Secret> userLockoutName(Mount mount) {
+    StoredItem item =
+        revertsCredentials && oldItem.isPresent() ? oldItem.get() : liveItem.orElseThrow();
     String name = item.parsedKey().relativeKey();
     if (item.parsedKey().type().form() == RecordType.Form.APP_ROLE) {
       return Json.text(item.fields(), "role_id").map(Secret::new);
@@ -249,7 +257,7 @@ public final class RecordComparison {
         : Optional.empty();
   }
 
-  static byte[] bytes(JsonObject record) {
+  static byte[] toBytes(JsonObject record) {
     return record.toString().getBytes(UTF_8);
   }
 
@@ -257,8 +265,9 @@ public final class RecordComparison {
     return item.parsedKey().relativeKey().startsWith("static-role/");
   }
 
-  static Difference overwriteDifference(List<FieldDiff> fields, List<Note> changes) {
-    return Difference.ofFields(State.LOSES_VALUE, fields).withRemarks(State.LOSES_VALUE, changes);
+  static Difference overwriteDifference(List<FieldDiff> fieldDiffs, List<Note> remarks) {
+    return Difference.ofFields(State.LOSES_VALUE, fieldDiffs)
+        .withRemarks(State.LOSES_VALUE, remarks);
   }
 
   /**
@@ -274,16 +283,17 @@ public final class RecordComparison {
       remarks.add(SideEffect.WITH_SECRET_IDS.note(item.secretIdCount()));
     } else if (isStaticRole(item)) {
       remarks.add(SideEffect.ROTATES_PASSWORD.note());
-    } else if (!type.fieldRules().credentials().isEmpty()
+    } else if (!type.fieldRules().credentialFields().isEmpty()
         && type.form() != RecordType.Form.APP_ROLE
         && !type.holdsKeyMaterial()) {
       remarks.add(SideEffect.WITH_CREDENTIALS.note());
     }
-    Difference missing =
+    Difference difference =
         Difference.of(State.MISSING, remarks)
-            .withFields(State.MISSING, FieldDiffs.ofCreated(type.fieldRules(), item.fields()));
+            .withFields(
+                State.MISSING, FieldDiffs.forRecreatedItem(type.fieldRules(), item.fields()));
     return item.parsedKey().isTransitKey()
-        ? missing.withOmissions(List.of(IntendedOmission.NEWER_KEY_VERSIONS.note()))
-        : missing;
+        ? difference.withOmissions(List.of(IntendedOmission.NEWER_KEY_VERSIONS.note()))
+        : difference;
   }
 }

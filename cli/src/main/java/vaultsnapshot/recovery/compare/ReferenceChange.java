@@ -13,61 +13,73 @@ public final class ReferenceChange {
   public static final ReferenceChange NONE = between(Set.of(), Set.of());
 
   /** The IDs that the item refers to only after the write. */
-  final Set<String> gained;
+  final Set<String> gainedReferences;
 
   /** The IDs that the item refers to now, but not afterwards. */
-  final Set<String> dropped;
+  final Set<String> droppedReferences;
 
   /** The IDs that the write creates, such as that of a recovered entity. */
-  final Set<String> created;
+  final Set<String> createdIds;
 
   /** The IDs that the write removes from the cluster, such as that of a replaced entity. */
-  final Set<String> removed;
+  final Set<String> removedIds;
 
   /** The {@link ItemPart#id} of each item in the running cluster that the write replaces. */
-  final Set<String> replacedItems;
+  final Set<String> replacedItemIds;
 
   /** The IDs of the {@link Dependencies} that the item doesn't work without after the write. */
-  final Set<String> needed;
+  final Set<String> dependencyIds;
 
   private ReferenceChange(
-      Set<String> gained,
-      Set<String> dropped,
-      Set<String> created,
-      Set<String> removed,
-      Set<String> replacedItems,
-      Set<String> needed) {
-    this.gained = gained;
-    this.dropped = dropped;
-    this.created = created;
-    this.removed = removed;
-    this.replacedItems = replacedItems;
-    this.needed = needed;
+      Set<String> gainedReferences,
+      Set<String> droppedReferences,
+      Set<String> createdIds,
+      Set<String> removedIds,
+      Set<String> replacedItemIds,
+      Set<String> dependencyIds) {
+    this.gainedReferences = gainedReferences;
+    this.droppedReferences = droppedReferences;
+    this.createdIds = createdIds;
+    this.removedIds = removedIds;
+    this.replacedItemIds = replacedItemIds;
+    this.dependencyIds = dependencyIds;
   }
 
   /** Compares the IDs that an item refers to before and after the write. */
-  public static ReferenceChange between(Set<String> now, Set<String> afterwards) {
+  public static ReferenceChange between(Set<String> idsBefore, Set<String> idsAfter) {
     return new ReferenceChange(
-        minus(afterwards, now), minus(now, afterwards), Set.of(), Set.of(), Set.of(), Set.of());
+        minus(idsAfter, idsBefore),
+        minus(idsBefore, idsAfter),
+        Set.of(),
+        Set.of(),
+        Set.of(),
+        Set.of());
   }
 
   /**
    * Returns this change with the IDs that the write creates and removes, given the item's own IDs
    * before and after the write.
    */
-  public ReferenceChange withItemIds(Set<String> now, Set<String> afterwards) {
+  public ReferenceChange withItemIds(Set<String> idsBefore, Set<String> idsAfter) {
     return new ReferenceChange(
-        gained, dropped, minus(afterwards, now), minus(now, afterwards), replacedItems, needed);
+        gainedReferences,
+        droppedReferences,
+        minus(idsAfter, idsBefore),
+        minus(idsBefore, idsAfter),
+        replacedItemIds,
+        dependencyIds);
   }
 
-  public ReferenceChange withReplacedItems(Set<String> items) {
-    return new ReferenceChange(gained, dropped, created, removed, items, needed);
+  public ReferenceChange withReplacedItems(Set<String> itemIds) {
+    return new ReferenceChange(
+        gainedReferences, droppedReferences, createdIds, removedIds, itemIds, dependencyIds);
   }
 
   public ReferenceChange withDependencies(Set<String> dependencies) {
-    Set<String> all = new HashSet<>(needed);
-    all.addAll(dependencies);
-    return new ReferenceChange(gained, dropped, created, removed, replacedItems, all);
+    Set<String> ids = new HashSet<>(dependencyIds);
+    ids.addAll(dependencies);
+    return new ReferenceChange(
+        gainedReferences, droppedReferences, createdIds, removedIds, replacedItemIds, ids);
   }
 
   /**
@@ -75,18 +87,20 @@ public final class ReferenceChange {
    * whereas its IDs and references then stay as they are.
    */
   public ReferenceChange dependenciesOnly() {
-    return NONE.withDependencies(needed);
+    return NONE.withDependencies(dependencyIds);
   }
 
   public boolean isEmpty() {
-    return gained.isEmpty()
-        && dropped.isEmpty()
-        && created.isEmpty()
-        && removed.isEmpty()
-        && needed.isEmpty();
+    return gainedReferences.isEmpty()
+        && droppedReferences.isEmpty()
+        && createdIds.isEmpty()
+        && removedIds.isEmpty()
+        && dependencyIds.isEmpty();
   }
 
-  private static Set<String> minus(Set<String> all, Set<String> others) {
-    return all.stream().filter(id -> !others.contains(id)).collect(Collectors.toUnmodifiableSet());
+  private static Set<String> minus(Set<String> ids, Set<String> excludedIds) {
+    return ids.stream()
+        .filter(id -> !excludedIds.contains(id))
+        .collect(Collectors.toUnmodifiableSet());
   }
 }

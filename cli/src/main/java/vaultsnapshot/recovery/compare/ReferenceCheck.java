@@ -29,11 +29,11 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  */
 public final class ReferenceCheck {
   private final Map<String, ReferenceChange> changes;
-  private final Function<String, Optional<IdOwner>> oldOwners;
-  private final ClusterIds cluster;
+  private final Function<String, Optional<IdOwner>> oldOwnerLookup;
+  private final ClusterIds clusterIds;
 
-  private final Set<String> created = new HashSet<>();
-  private final Set<String> removed = new HashSet<>();
+  private final Set<String> createdIds = new HashSet<>();
+  private final Set<String> removedIds = new HashSet<>();
   private final Map<String, List<ReferenceChange>> changesByPathOrItemId = new HashMap<>();
 
   private final Map<String, List<Note>> refusals = new TreeMap<>();
@@ -51,16 +51,16 @@ public final class ReferenceCheck {
 
   private ReferenceCheck(
       Map<String, ReferenceChange> changes,
-      Function<String, Optional<IdOwner>> oldOwners,
-      ClusterIds cluster) {
+      Function<String, Optional<IdOwner>> oldOwnerLookup,
+      ClusterIds clusterIds) {
     this.changes = changes;
-    this.oldOwners = oldOwners;
-    this.cluster = cluster;
+    this.oldOwnerLookup = oldOwnerLookup;
+    this.clusterIds = clusterIds;
 
     changes.forEach((path, change) -> {
-      created.addAll(change.created);
-      removed.addAll(change.removed);
-      Stream.concat(Stream.of(path), change.replacedItems.stream())
+      createdIds.addAll(change.createdIds);
+      removedIds.addAll(change.removedIds);
+      Stream.concat(Stream.of(path), change.replacedItemIds.stream())
           .forEach(item ->
               changesByPathOrItemId.computeIfAbsent(item, _ -> new ArrayList<>()).add(change));
     });
@@ -71,78 +71,83 @@ public final class ReferenceCheck {
    *
    * @param changes the effect of each write on IDs, by the item's Vault path including its
    *     namespace
-   * @param api the lookup of the running cluster's IDs through Vault's API; empty to look them up
-   *     in a fresh snapshot instead
+   * @param apiLookup the lookup of the running cluster's IDs through Vault's API; empty to look
+   *     them up in a fresh snapshot instead
    */
   public static Result run(
-      Map<String, ReferenceChange> changes, IdIndexes ids, Optional<ClusterIds> api)
+      Map<String, ReferenceChange> changes, IdIndexes indexes, Optional<ClusterIds> apiLookup)
       throws IOException, InterruptedException {
     return changes.isEmpty()
         ? new Result(Map.of(), Map.of(), Map.of())
-        : run(changes, ids.old()::ownerOf, api.isPresent() ? api.get() : ids.current());
+        : run(
+            changes,
+            indexes.olderIndex()::ownerOf,
+            apiLookup.isPresent() ? apiLookup.get() : indexes.currentIndex());
   }
 
   static Result run(
       Map<String, ReferenceChange> changes,
-      Function<String, Optional<IdOwner>> oldOwners,
-      ClusterIds cluster)
+      Function<String, Optional<IdOwner>> oldOwnerLookup,
+      ClusterIds clusterIds)
       throws IOException, InterruptedException {
-    ReferenceCheck check = new ReferenceCheck(changes, oldOwners, cluster);
+    ReferenceCheck check = new ReferenceCheck(changes, oldOwnerLookup, clusterIds);
     for (Map.Entry<String, ReferenceChange> change : check.changes.entrySet()) {
-      check.checkGainedIds(change.getKey(), change.getValue());
+      check.checkGainedReferences(change.getKey(), change.getValue());
       check.checkRemovedIds(change.getKey(), change.getValue());
       check.checkDependencies(change.getKey(), change.getValue());
     }
     return new Result(check.refusals, check.deadReferences, check.uncheckedReferences);
   }
 
-  private void checkGainedIds(String path, ReferenceChange change)
+  private void checkGainedReferences(String path, ReferenceChange change)
       throws IOException, InterruptedException {
-    Map<FullPath, IdOwner> dead = new TreeMap<>();
-    for (String id : change.gained) {
+    Map<FullPath, IdOwner> missingTargets = new TreeMap<>();
+    for (String id : change.gainedReferences) {
       // Skip a reference that has no target in the older snapshot, because it was already broken
       // then. Also skip one whose target this plan creates.
-      Optional<IdOwner> owner = oldOwners.apply(id);
-      if (owner.isEmpty() || created.contains(id)) {
+      Optional<IdOwner> owner = oldOwnerLookup.apply(id);
+      if (owner.isEmpty() || createdIds.contains(id)) {
         continue;
       }
       FullPath target = new FullPath(owner.get().path());
-      Optional<Boolean> exists = removed.contains(id) ? Optional.of(false) : cluster.has(id, owner);
-      if (exists.isEmpty()) {
-        note(uncheckedReferences, path, IntendedOmission.UNCHECKED_REFERENCE.noteAbout(target));
-      } else if (!exists.get()) {
-        dead.put(target, owner.get());
+      Optional<Boolean> targetExists =
+          removedIds.contains(id) ? Optional.of(false) : clusterIds.has(id, owner);
+      if (targetExists.isEmpty()) {
+        addNote(uncheckedReferences, path, IntendedOmission.UNCHECKED_REFERENCE.noteAbout(target));
+      } else if (!targetExists.get()) {
+        missingTargets.put(target, owner.get());
       }
     }
-    if (!dead.isEmpty() && dropsWorkingId(change)) {
-      dead.forEach((target, owner) ->
-          note(refusals, path, ItemProblem.BREAKS_REFERENCE.noteAbout(target, owner.kind())));
+    if (!missingTargets.isEmpty() && dropsWorkingReference(change)) {
+      missingTargets.forEach((target, owner) ->
+          addNote(refusals, path, ItemProblem.BREAKS_REFERENCE.noteAbout(target, owner.kind())));
       return;
     }
-    dead.forEach((target, owner) ->
-        note(deadReferences, path, ItemProblem.DEAD_REFERENCE.noteAbout(target, owner.kind())));
+    missingTargets.forEach((target, owner) ->
+        addNote(deadReferences, path, ItemProblem.DEAD_REFERENCE.noteAbout(target, owner.kind())));
   }
 
   private void checkDependencies(String path, ReferenceChange change)
       throws IOException, InterruptedException {
-    for (String id : new TreeSet<>(change.needed)) {
-      Optional<IdOwner> owner = oldOwners.apply(id);
-      if (owner.isEmpty() || created.contains(id)) {
+    for (String id : new TreeSet<>(change.dependencyIds)) {
+      Optional<IdOwner> owner = oldOwnerLookup.apply(id);
+      if (owner.isEmpty() || createdIds.contains(id)) {
         continue;
       }
       FullPath target = new FullPath(owner.get().path());
-      Optional<Boolean> exists = cluster.has(id, owner);
-      if (exists.isEmpty()) {
-        note(uncheckedReferences, path, IntendedOmission.UNCHECKED_REFERENCE.noteAbout(target));
-      } else if (!exists.get()) {
-        note(deadReferences, path, ItemProblem.DEPENDENCY_MISSING.noteAbout(target));
+      Optional<Boolean> targetExists = clusterIds.has(id, owner);
+      if (targetExists.isEmpty()) {
+        addNote(uncheckedReferences, path, IntendedOmission.UNCHECKED_REFERENCE.noteAbout(target));
+      } else if (!targetExists.get()) {
+        addNote(deadReferences, path, ItemProblem.DEPENDENCY_MISSING.noteAbout(target));
       }
     }
   }
 
-  private boolean dropsWorkingId(ReferenceChange change) throws IOException, InterruptedException {
-    for (String id : change.dropped) {
-      if (cluster.has(id, oldOwners.apply(id)).orElse(true)) {
+  private boolean dropsWorkingReference(ReferenceChange change)
+      throws IOException, InterruptedException {
+    for (String id : change.droppedReferences) {
+      if (clusterIds.has(id, oldOwnerLookup.apply(id)).orElse(true)) {
         return true;
       }
     }
@@ -150,25 +155,27 @@ public final class ReferenceCheck {
   }
 
   private void checkRemovedIds(String path, ReferenceChange change) {
-    Set<FullPath> staying = new TreeSet<>();
-    for (String id : change.removed) {
-      for (ClusterIds.Referrer item : cluster.referrersOf(id)) {
-        if (!created.contains(id) && !isDroppedBy(item.id(), id) && !isDroppedBy(item.path(), id)) {
-          staying.add(new FullPath(item.path()));
+    Set<FullPath> remainingReferrers = new TreeSet<>();
+    for (String id : change.removedIds) {
+      for (ClusterIds.Referrer item : clusterIds.referrersOf(id)) {
+        if (!createdIds.contains(id)
+            && !isDroppedBy(item.id(), id)
+            && !isDroppedBy(item.path(), id)) {
+          remainingReferrers.add(new FullPath(item.path()));
         }
       }
     }
-    if (!staying.isEmpty()) {
-      refusals.put(path, List.of(ItemProblem.ID_IN_USE.noteAbout(staying)));
+    if (!remainingReferrers.isEmpty()) {
+      refusals.put(path, List.of(ItemProblem.ID_IN_USE.noteAbout(remainingReferrers)));
     }
   }
 
   private boolean isDroppedBy(String item, String id) {
     return changesByPathOrItemId.getOrDefault(item, List.of()).stream()
-        .anyMatch(change -> change.dropped.contains(id));
+        .anyMatch(change -> change.droppedReferences.contains(id));
   }
 
-  private static void note(Map<String, List<Note>> notes, String path, Note note) {
+  private static void addNote(Map<String, List<Note>> notes, String path, Note note) {
     notes.computeIfAbsent(path, _ -> new ArrayList<>()).add(note);
   }
 }

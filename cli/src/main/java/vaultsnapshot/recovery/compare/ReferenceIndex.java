@@ -35,24 +35,24 @@ public final class ReferenceIndex implements ClusterIds {
   private static final List<String> SYSTEM_PREFIXES =
       List.of("policy/", "login-mfa/", "token/roles/", "external-keys/");
 
-  private final Map<String, IdOwner> owners = new HashMap<>();
-  private final Map<String, List<Referrer>> referrers = new HashMap<>();
-  private final Set<String> madeByLogins = new HashSet<>();
+  private final Map<String, IdOwner> ownersById = new HashMap<>();
+  private final Map<String, List<Referrer>> referrersById = new HashMap<>();
+  private final Set<String> loginCreatedIds = new HashSet<>();
 
   public ReferenceIndex(SnapshotMounts mounts) throws IOException {
-    Map<String, NamespacedMount> byPrefix = new HashMap<>();
-    List<String> searched = new ArrayList<>(mounts.workflowPrefixes());
+    Map<String, NamespacedMount> mountsByPrefix = new HashMap<>();
+    List<String> searchedPrefixes = new ArrayList<>(mounts.workflowPrefixes());
     for (NamespacedMount mount : mounts.all()) {
       String prefix = mounts.storagePrefixOf(mount);
-      byPrefix.put(prefix, mount);
+      mountsByPrefix.put(prefix, mount);
       if (mount.entry().isAuthMethod() && !mount.entry().isTainted()) {
-        owners.put(
+        ownersById.put(
             mount.accessor(), new IdOwner(IdOwner.Kind.LOGIN_METHOD, mount.pathText(), mount, ""));
       }
       switch (mount.entry().typeWithoutNsPrefix()) {
         case "kv", "generic", "cubbyhole" -> {}
-        case "system" -> SYSTEM_PREFIXES.forEach(name -> searched.add(prefix + name));
-        default -> searched.add(prefix);
+        case "system" -> SYSTEM_PREFIXES.forEach(name -> searchedPrefixes.add(prefix + name));
+        default -> searchedPrefixes.add(prefix);
       }
     }
     StorageKeyParser keyParser = new StorageKeyParser(mounts.snapshot());
@@ -60,10 +60,10 @@ public final class ReferenceIndex implements ClusterIds {
     mounts
         .snapshot()
         .scan(
-            searched,
+            searchedPrefixes,
             (key, content) -> {
               ParsedStorageKey parsedKey = keyParser.parse(key);
-              NamespacedMount mount = byPrefix.get(parsedKey.mountStoragePrefix());
+              NamespacedMount mount = mountsByPrefix.get(parsedKey.mountStoragePrefix());
               if (mount != null && isConfiguration(parsedKey.type().form())) {
                 RecordReader.read(parsedKey, content.read(), takenAt)
                     .forEach(item -> add(item, mount));
@@ -80,15 +80,15 @@ public final class ReferenceIndex implements ClusterIds {
   }
 
   private void add(ItemPart item, NamespacedMount mount) {
-    for (String id : Ids.referencedBy(item)) {
-      referrers
+    for (String id : IdScanner.referencedBy(item)) {
+      referrersById
           .computeIfAbsent(id, _ -> new ArrayList<>())
           .add(new Referrer(item.id(), item.path()));
     }
     if (item.isCreatedByServer()) {
-      madeByLogins.add(item.id());
+      loginCreatedIds.add(item.id());
     }
-    idOf(item, mount).ifPresent(id -> owners.put(id, ownerOf(id, item, mount)));
+    idOf(item, mount).ifPresent(id -> ownersById.put(id, ownerOf(id, item, mount)));
   }
 
   /** Returns the ID by which other items can refer to an item. */
@@ -118,12 +118,12 @@ public final class ReferenceIndex implements ClusterIds {
   }
 
   Optional<IdOwner> ownerOf(String id) {
-    return Optional.ofNullable(owners.get(id));
+    return Optional.ofNullable(ownersById.get(id));
   }
 
   /** Returns the IDs of a mount and of all its items. */
   public Set<String> idsIn(NamespacedMount mount) {
-    return owners.entrySet().stream()
+    return ownersById.entrySet().stream()
         .filter(owner -> owner.getValue().mount().uuid().equals(mount.uuid()))
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
@@ -131,13 +131,14 @@ public final class ReferenceIndex implements ClusterIds {
 
   @Override
   public Optional<Boolean> has(String id, Optional<IdOwner> owner) {
-    return Optional.of(owners.containsKey(id));
+    return Optional.of(ownersById.containsKey(id));
   }
 
   @Override
   public List<Referrer> referrersOf(String id) {
-    return referrers.getOrDefault(id, List.of()).stream()
-        .filter(item -> !madeByLogins.contains(item.id()) || referrers.containsKey(item.id()))
+    return referrersById.getOrDefault(id, List.of()).stream()
+        .filter(
+            item -> !loginCreatedIds.contains(item.id()) || referrersById.containsKey(item.id()))
         .toList();
   }
 }

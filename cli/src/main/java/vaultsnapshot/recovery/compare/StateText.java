@@ -18,24 +18,24 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 final class StateText {
   private StateText() {}
 
-  static String of(@Nullable Object value) {
+  static String serialize(@Nullable Object value) {
     return switch (value) {
       case String text -> text;
       case Long number -> Long.toString(number);
       case Instant time -> DateTimeFormatter.ISO_INSTANT.format(time);
       case JsonElement json -> json.toString();
-      case Optional<?> maybe ->
-          maybe.map(each -> "Optional[" + of(each) + "]").orElse("Optional.empty");
+      case Optional<?> optional ->
+          optional.map(each -> "Optional[" + serialize(each) + "]").orElse("Optional.empty");
       case List<?> list ->
-          list.stream().map(StateText::of).collect(Collectors.joining(", ", "[", "]"));
+          list.stream().map(StateText::serialize).collect(Collectors.joining(", ", "[", "]"));
       case SortedMap<?, ?> map ->
           map.entrySet().stream()
-              .map(entry -> of(entry.getKey()) + "=" + of(entry.getValue()))
+              .map(entry -> serialize(entry.getKey()) + "=" + serialize(entry.getValue()))
               .collect(Collectors.joining(", ", "{", "}"));
       case FullPath path -> "FullPath[text=" + path.text() + "]";
       case Note note ->
           "Note[code=%s, paths=%s, values=%s]"
-              .formatted(note.code().name(), of(note.paths()), of(note.values()));
+              .formatted(note.code().name(), serialize(note.paths()), serialize(note.values()));
       case null, default -> throw new IllegalArgumentException("This type has no stable text");
     };
   }

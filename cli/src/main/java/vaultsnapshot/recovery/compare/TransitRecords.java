@@ -12,7 +12,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /** Keeps a transit key's stored versions consistent with its settings when those are reverted. */
 final class TransitRecords {
-  private static final String OLDEST_USABLE = "min_decryption_version";
+  private static final String MIN_DECRYPTION_FIELD = "min_decryption_version";
 
   private TransitRecords() {}
 
@@ -21,28 +21,35 @@ final class TransitRecords {
    * the key's archive record into its main record. The main record has only the versions from that
    * minimum on, and the server doesn't load others from the archive by itself.
    *
-   * @param key the main record with the reverted settings, which is modified in place
-   * @param current the transit key in the running cluster
+   * @param mainRecord the main record with the reverted settings, which is modified in place
+   * @param currentItem the transit key in the running cluster
    * @return a problem if some of the allowed versions have been trimmed, and so no longer exist
    */
-  static List<Note> fitVersions(JsonObject key, StoredItem current) throws IOException {
-    long available = Json.wholeNumber(key, "min_available_version").orElse(0L);
-    long wanted = Json.wholeNumber(key, OLDEST_USABLE).orElse(1L);
-    long oldest = Math.max(wanted, available);
-    key.addProperty(OLDEST_USABLE, oldest);
+  static List<Note> copyVersionsFromArchive(JsonObject mainRecord, StoredItem currentItem)
+      throws IOException {
+    long minAvailableVersion = Json.wholeNumber(mainRecord, "min_available_version").orElse(0L);
+    long wantedMinVersion = Json.wholeNumber(mainRecord, MIN_DECRYPTION_FIELD).orElse(1L);
+    long minVersion = Math.max(wantedMinVersion, minAvailableVersion);
+    mainRecord.addProperty(MIN_DECRYPTION_FIELD, minVersion);
 
-    ParsedStorageKey parsedKey = current.parsedKey();
+    ParsedStorageKey parsedKey = currentItem.parsedKey();
     String archiveKey =
         parsedKey.mountStoragePrefix()
             + parsedKey.relativeKey().replaceFirst("^policy/", "archive/");
-    byte[] archive = current.records().getOrDefault(archiveKey, RecordComparison.bytes(Json.of()));
-    List<JsonObject> archived = Json.objects(StoredJson.parse(archiveKey, archive), "keys");
-    JsonObject versions = Json.objectOrEmpty(key, "keys");
-    for (long version = oldest; version - available < archived.size(); version++) {
+    byte[] archive =
+        currentItem.records().getOrDefault(archiveKey, RecordComparison.toBytes(Json.of()));
+    List<JsonObject> archivedVersions = Json.objects(StoredJson.parse(archiveKey, archive), "keys");
+    JsonObject versions = Json.objectOrEmpty(mainRecord, "keys");
+    for (long version = minVersion;
+        version - minAvailableVersion < archivedVersions.size();
+        version++) {
       versions
           .asMap()
-          .putIfAbsent(Long.toString(version), archived.get((int) (version - available)));
+          .putIfAbsent(
+              Long.toString(version), archivedVersions.get((int) (version - minAvailableVersion)));
     }
-    return oldest == wanted ? List.of() : List.of(ItemProblem.KEY_TRIMMED.note(oldest));
+    return minVersion == wantedMinVersion
+        ? List.of()
+        : List.of(ItemProblem.KEY_TRIMMED.note(minVersion));
   }
 }

@@ -10,13 +10,15 @@ import vaultsnapshot.recovery.foreign.Format.Kind;
 /**
  * The detected format of a file or an archive member, and how to extract its content.
  *
- * @param layers a description of each nested format, such as "a gzip file", the outermost first
+ * @param layerDescriptions a description of each nested format, such as "a gzip file", the
+ *     outermost first
  * @param kind the category of the innermost format
- * @param commands the commands of a shell pipeline that extracts the content; empty if there is no
+ * @param pipeline the commands of a shell pipeline that extracts the content; empty if there is no
  *     such pipeline
  * @param advice what the user should do if there is no pipeline
  */
-record Diagnosis(List<String> layers, Kind kind, Optional<List<String>> commands, String advice) {
+record Diagnosis(
+    List<String> layerDescriptions, Kind kind, Optional<List<String>> pipeline, String advice) {
   static final Diagnosis SNAPSHOT =
       new Diagnosis(
           List.of(Format.SNAPSHOT.description), Kind.SNAPSHOT, Optional.of(List.of()), "");
@@ -40,12 +42,17 @@ record Diagnosis(List<String> layers, Kind kind, Optional<List<String>> commands
 
   /** Adds an outer layer, such as a compression, to the diagnosis. */
   Diagnosis withOuterLayer(Format layer) {
-    return new Diagnosis(join(List.of(layer.description), layers), kind, commands, advice);
+    return new Diagnosis(
+        join(List.of(layer.description), layerDescriptions), kind, pipeline, advice);
   }
 
   /** Returns this diagnosis with shell commands added to the start of its extraction pipeline. */
-  Diagnosis withLeadingCommands(String... programs) {
-    return new Diagnosis(layers, kind, commands.map(rest -> join(List.of(programs), rest)), advice);
+  Diagnosis withLeadingCommands(String... leadingCommands) {
+    return new Diagnosis(
+        layerDescriptions,
+        kind,
+        pipeline.map(laterCommands -> join(List.of(leadingCommands), laterCommands)),
+        advice);
   }
 
   /**
@@ -53,16 +60,17 @@ record Diagnosis(List<String> layers, Kind kind, Optional<List<String>> commands
    * not extract the right content.
    */
   Diagnosis withManualUnpacking() {
-    return commands.isEmpty()
+    return pipeline.isEmpty()
         ? this
-        : new Diagnosis(layers, kind, Optional.empty(), "Unpack the archive.");
+        : new Diagnosis(layerDescriptions, kind, Optional.empty(), "Unpack the archive.");
   }
 
   /** Adds the name that the diagnosed file has inside an archive. */
-  Diagnosis withDetail(String member) {
-    List<String> named = new ArrayList<>(layers);
-    named.set(0, "%s (%s)".formatted(layers.getFirst(), Printable.escapeLine(member)));
-    return new Diagnosis(named, kind, commands, advice);
+  Diagnosis withDetail(String detail) {
+    List<String> newDescriptions = new ArrayList<>(layerDescriptions);
+    newDescriptions.set(
+        0, "%s (%s)".formatted(layerDescriptions.getFirst(), Printable.escapeLine(detail)));
+    return new Diagnosis(newDescriptions, kind, pipeline, advice);
   }
 
   private static List<String> join(List<String> first, List<String> second) {

@@ -12,7 +12,7 @@ import vaultsnapshot.core.archive.OuterGzip;
  */
 enum Format {
   TERMINAL(
-      "(?=" + Format.TEXT + "*+\\x1f\\x8b\\x08)(?=.*\\r\\n)(?!.*(?<!\\r)\\n)",
+      "(?=" + Format.TEXT_CHAR_REGEX + "*+\\x1f\\x8b\\x08)(?=.*\\r\\n)(?!.*(?<!\\r)\\n)",
       "terminal output with altered line endings, such as from 'ssh -t' or 'kubectl exec" + " -t'",
       Kind.PACKED),
   CONSUL(
@@ -87,7 +87,9 @@ enum Format {
       "This usually corrupts the file permanently. Copy the original again as a binary"
           + " file, or use another snapshot."),
   AFTER_TEXT(
-      Format.TEXT + "++(?=\\x1f\\x8b\\x08)", "a file with extra text at the start", Kind.PACKED),
+      Format.TEXT_CHAR_REGEX + "++(?=\\x1f\\x8b\\x08)",
+      "a file with extra text at the start",
+      Kind.PACKED),
   // The pattern allows zero bytes, because PowerShell writes UTF-16, which has a zero after each
   // ASCII character.
   BASE64(
@@ -99,13 +101,17 @@ enum Format {
       Format.OPTIONAL_BOM + "\\s*[{\\[][\\s\\x00]*[\"{]",
       "JSON, such as an error response saved by curl, or an export of secrets",
       Kind.OTHER,
-      Format.READ_IT),
+      Format.OPEN_FILE_ADVICE),
   HTML(
       Format.OPTIONAL_BOM + "\\s*<\\x00?[!?A-Za-z]",
       "HTML or XML, such as a login page or an S3 error response",
       Kind.OTHER,
-      Format.READ_IT),
-  PLAIN_TEXT(Format.TEXT + "++\\z", "text, such as an error message", Kind.OTHER, Format.READ_IT),
+      Format.OPEN_FILE_ADVICE),
+  PLAIN_TEXT(
+      Format.TEXT_CHAR_REGEX + "++\\z",
+      "text, such as an error message",
+      Kind.OTHER,
+      Format.OPEN_FILE_ADVICE),
   UNKNOWN(
       "",
       "data in an unknown format",
@@ -113,17 +119,17 @@ enum Format {
       "If your backup script encrypted or compressed it, decrypt or decompress it first."
           + " Otherwise, it is damaged or isn't a snapshot.");
 
-  static final int START_BYTES = OuterGzip.START_BYTES;
+  static final int START_BYTES = OuterGzip.FORMAT_PROBE_BYTES;
 
   static final String WHOLE_SNAPSHOT_ADVICE =
       "Vault can only restore a whole snapshot: a tar.gz archive of meta.json, state.bin, SHA256SUMS and SHA256SUMS.sealed, in this order.";
 
-  private static final String TEXT = "[\\s\\e\\x20-\\xff]";
+  private static final String TEXT_CHAR_REGEX = "[\\s\\e\\x20-\\xff]";
 
   /** A pattern for an optional UTF-8 or UTF-16 byte order mark. */
   private static final String OPTIONAL_BOM = "(\\xef\\xbb\\xbf|\\xff\\xfe)?";
 
-  private static final String READ_IT = "Open the file to see what it contains.";
+  private static final String OPEN_FILE_ADVICE = "Open the file to see what it contains.";
 
   /**
    * Matches the decompressed start of a gzip file that wraps another gzip file, or a tar archive
@@ -177,13 +183,16 @@ enum Format {
     this.decodeCommand = decodeCommand;
   }
 
-  static Format of(byte[] start) {
-    byte[] content = OuterGzip.gunzip(start);
-    if (isClearlySnapshot(text(start), text(content))) {
+  static Format detect(byte[] firstBytes) {
+    byte[] content = OuterGzip.gunzipHead(firstBytes);
+    if (isClearlySnapshot(toLatin1(firstBytes), toLatin1(content))) {
       return SNAPSHOT;
     }
     return Stream.of(values())
-        .filter(row -> row.matcher(row == CONSUL || row == SNAPSHOT ? content : start).lookingAt())
+        .filter(format ->
+            format
+                .matcher(format == CONSUL || format == SNAPSHOT ? content : firstBytes)
+                .lookingAt())
         .findFirst()
         .orElseThrow();
   }
@@ -192,10 +201,10 @@ enum Format {
    * A shortcut past {@link #TERMINAL} and {@link #CONSUL}, whose patterns take milliseconds for
    * each of a history's thousands of snapshots.
    */
-  private static boolean isClearlySnapshot(String start, String content) {
-    int lineEnd = start.indexOf('\n');
+  private static boolean isClearlySnapshot(String firstBytes, String content) {
+    int lineEnd = firstBytes.indexOf('\n');
     return lineEnd > 0
-        && start.charAt(lineEnd - 1) != '\r'
+        && firstBytes.charAt(lineEnd - 1) != '\r'
         && !content.contains("LastIndex")
         && SNAPSHOT.signature.matcher(content).lookingAt();
   }
@@ -203,35 +212,36 @@ enum Format {
   /**
    * Returns the format of a file without its second gzip layer, which the CLI removes by itself.
    */
-  static Format ofInner(byte[] start) {
-    return of(OuterGzip.isDoubleGzipped(start) ? OuterGzip.gunzip(start) : start);
+  static Format detectInsideDoubleGzip(byte[] firstBytes) {
+    return detect(
+        OuterGzip.isDoubleGzipped(firstBytes) ? OuterGzip.gunzipHead(firstBytes) : firstBytes);
   }
 
   /**
    * Returns whether a file's outermost format is a common way to repackage a snapshot, such as zip.
    * The CLI has a separate exit code for these formats, whatever is inside, and scripts rely on it.
    */
-  static boolean isRepacked(byte[] start) {
-    return switch (of(start)) {
+  static boolean isRepacked(byte[] firstBytes) {
+    return switch (detect(firstBytes)) {
       case TAR, ZIP, XZ, ZSTD, BZIP2, GIT_LFS -> true;
       // "H4sI" is the start of a gzip file in Base64.
-      case BASE64 -> text(start).startsWith("H4sI");
-      case GZIP -> REPACKED_IN_GZIP.matcher(text(OuterGzip.gunzip(start))).lookingAt();
+      case BASE64 -> toLatin1(firstBytes).startsWith("H4sI");
+      case GZIP -> REPACKED_IN_GZIP.matcher(toLatin1(OuterGzip.gunzipHead(firstBytes))).lookingAt();
       default -> false;
     };
   }
 
   /** Returns the number of bytes at the start of a file that match this format's signature. */
-  int lengthIn(byte[] start) {
-    Matcher match = matcher(start);
+  int signatureLengthIn(byte[] firstBytes) {
+    Matcher match = matcher(firstBytes);
     return match.lookingAt() ? match.end() : 0;
   }
 
-  private Matcher matcher(byte[] start) {
-    return signature.matcher(text(start));
+  private Matcher matcher(byte[] firstBytes) {
+    return signature.matcher(toLatin1(firstBytes));
   }
 
-  private static String text(byte[] bytes) {
+  private static String toLatin1(byte[] bytes) {
     return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 }

@@ -24,13 +24,13 @@ public final class NonSnapshotFile {
   private final Path directory;
 
   /** The name of the file that the suggested extraction command creates, without its extension. */
-  private final String stem;
+  private final String outputBaseName;
 
   private NonSnapshotFile(String location, String awsOptions, Path directory) {
     this.location = location;
     this.awsOptions = awsOptions;
     this.directory = directory;
-    this.stem = freeName("repaired", directory);
+    this.outputBaseName = unusedName("repaired", directory);
   }
 
   /**
@@ -43,54 +43,60 @@ public final class NonSnapshotFile {
    * @param directory the directory in which the user will run the suggested command. Its output
    *     files get names that are unused there
    */
-  public static Optional<ExplainedException> findRefusal(
+  public static Optional<ExplainedException> findUnusableFileError(
       InputStream file, String location, String awsOptions, Path directory) throws IOException {
-    InputStream in = LayerUnpacker.buffer(file);
-    byte[] start = LayerUnpacker.peek(in);
-    NonSnapshotFile foreign = new NonSnapshotFile(location, awsOptions, directory);
-    return new LayerUnpacker(foreign.stem)
-        .examine(start, in)
-        .map(foreign::explain)
+    InputStream in = LayerUnpacker.bufferWithoutClosing(file);
+    byte[] firstBytes = LayerUnpacker.peekFirstBytes(in);
+    NonSnapshotFile nonSnapshotFile = new NonSnapshotFile(location, awsOptions, directory);
+    return new LayerUnpacker(nonSnapshotFile.outputBaseName)
+        .examine(firstBytes, in)
+        .map(nonSnapshotFile::unusableFileMessage)
         .map(message ->
-            Format.isRepacked(start)
+            Format.isRepacked(firstBytes)
                 ? new ExplainedException(message)
                 : DamagedArchiveException.unsuitableFile(message));
   }
 
-  private String explain(Diagnosis found) {
-    String steps = found.commands().map(filters -> steps(found, filters)).orElse(found.advice());
+  private String unusableFileMessage(Diagnosis diagnosis) {
+    String advice =
+        diagnosis
+            .pipeline()
+            .map(commands -> extractionAdvice(diagnosis, commands))
+            .orElse(diagnosis.advice());
     return "%s can't be used as a Raft snapshot. It is %s. %s"
         .formatted(
-            Printable.escapeLine(location), String.join(", which contains ", found.layers()), steps)
+            Printable.escapeLine(location),
+            String.join(", which contains ", diagnosis.layerDescriptions()),
+            advice)
         .strip();
   }
 
-  private String steps(Diagnosis found, List<String> filters) {
-    String steps =
-        found.kind() == Kind.SNAPSHOT
+  private String extractionAdvice(Diagnosis diagnosis, List<String> commands) {
+    String advice =
+        diagnosis.kind() == Kind.SNAPSHOT
             ? "To extract the snapshot, run this command and use the new file:"
             : "To extract its contents, run this command and try the new file:";
     String input = Printable.shellWord(location);
     if (location.startsWith("s3://")) {
-      String copy = freeName("packed", directory) + ".snap";
-      steps += "\n  aws s3 cp %s %s%s".formatted(input, copy, awsOptions);
-      input = copy;
+      String downloadName = unusedName("packed", directory) + ".snap";
+      advice += "\n  aws s3 cp %s %s%s".formatted(input, downloadName, awsOptions);
+      input = downloadName;
     }
-    List<String> pipeline = new ArrayList<>(filters);
-    pipeline.set(0, filters.getFirst() + " < " + input);
-    return "%s\n  %s > %s.snap".formatted(steps, String.join(" | ", pipeline), stem);
+    List<String> pipeline = new ArrayList<>(commands);
+    pipeline.set(0, commands.getFirst() + " < " + input);
+    return "%s\n  %s > %s.snap".formatted(advice, String.join(" | ", pipeline), outputBaseName);
   }
 
-  private static String freeName(String stem, Path directory) {
+  private static String unusedName(String baseName, Path directory) {
     return IntStream.iterate(1, number -> number + 1)
-        .mapToObj(number -> number == 1 ? stem : stem + "-" + number)
-        .filter(
-            name -> isFree(directory.resolve(name)) && isFree(directory.resolve(name + ".snap")))
+        .mapToObj(number -> number == 1 ? baseName : baseName + "-" + number)
+        .filter(name ->
+            isUnused(directory.resolve(name)) && isUnused(directory.resolve(name + ".snap")))
         .findFirst()
         .orElseThrow();
   }
 
-  private static boolean isFree(Path path) {
+  private static boolean isUnused(Path path) {
     return !Files.exists(path, LinkOption.NOFOLLOW_LINKS);
   }
 }

@@ -31,24 +31,25 @@ final class SnapshotMemberFinder {
    * Matches names that are safe to pass to tar and unzip: without a leading dash, wildcards,
    * escapes or path traversal.
    */
-  private static final Pattern PLAIN_NAME = Pattern.compile("(?!-|.*\\.\\./)[ -~&&[^*?\\[\\\\]]+");
+  private static final Pattern SAFE_MEMBER_NAME =
+      Pattern.compile("(?!-|.*\\.\\./)[ -~&&[^*?\\[\\\\]]+");
 
   private final Examiner examiner;
-  private Optional<Diagnosis> best = Optional.empty();
-  private String bestName = "";
+  private Optional<Diagnosis> bestDiagnosis = Optional.empty();
+  private String bestMemberName = "";
   private boolean isBestTied;
 
   /** The number of archive members so far that could be a backup. */
-  private int candidates;
+  private int candidateCount;
 
   /**
    * The SHA-256 hashes of an unpacked snapshot's files, such as {@code state.bin}, by file name.
    * Only the first directory with such files counts.
    */
-  private final Map<String, String> hashes = new HashMap<>();
+  private final Map<String, String> hashesByFileName = new HashMap<>();
 
-  private String folder = "";
-  private String sums = "";
+  private String unpackedDirectory = "";
+  private String sha256SumsText = "";
 
   @FunctionalInterface
   interface Examiner {
@@ -59,72 +60,80 @@ final class SnapshotMemberFinder {
     this.examiner = examiner;
   }
 
-  boolean wantsMore() {
-    return !isBestTied || best.orElseThrow().kind() != Kind.SNAPSHOT;
+  boolean needsMoreMembers() {
+    return !isBestTied || bestDiagnosis.orElseThrow().kind() != Kind.SNAPSHOT;
   }
 
-  void add(String name, InputStream content) throws IOException {
-    int slash = name.lastIndexOf('/') + 1;
-    if (SNAPSHOT_MEMBERS.contains(name.substring(slash))) {
-      hashUnpackedFile(name.substring(0, slash), name.substring(slash), content);
+  void examineMember(String name, InputStream content) throws IOException {
+    int fileNameOffset = name.lastIndexOf('/') + 1;
+    if (SNAPSHOT_MEMBERS.contains(name.substring(fileNameOffset))) {
+      hashUnpackedFile(name.substring(0, fileNameOffset), name.substring(fileNameOffset), content);
       return;
     }
-    Diagnosis found = examiner.examine(content);
-    candidates += found.kind().compareTo(Kind.OTHER) > 0 ? 1 : 0;
-    int order = found.kind().compareTo(best.map(Diagnosis::kind).orElse(Kind.OTHER));
-    if (order > 0) {
-      best = Optional.of(found);
-      bestName = name;
+    Diagnosis diagnosis = examiner.examine(content);
+    candidateCount += diagnosis.kind().compareTo(Kind.OTHER) > 0 ? 1 : 0;
+    int comparisonToBest =
+        diagnosis.kind().compareTo(bestDiagnosis.map(Diagnosis::kind).orElse(Kind.OTHER));
+    if (comparisonToBest > 0) {
+      bestDiagnosis = Optional.of(diagnosis);
+      bestMemberName = name;
       isBestTied = false;
-    } else if (best.isPresent() && (order == 0 || name.equals(bestName))) {
+    } else if (bestDiagnosis.isPresent()
+        && (comparisonToBest == 0 || name.equals(bestMemberName))) {
       isBestTied = true;
     }
   }
 
-  private void hashUnpackedFile(String itsFolder, String name, InputStream content)
+  private void hashUnpackedFile(String directory, String name, InputStream content)
       throws IOException {
-    if (hashes.isEmpty()) {
-      folder = itsFolder;
+    if (hashesByFileName.isEmpty()) {
+      unpackedDirectory = directory;
     }
-    if (folder.equals(itsFolder)) {
+    if (unpackedDirectory.equals(directory)) {
       MessageDigest hash = Sha256.newDigest();
-      byte[] start = content.readNBytes(MAX_SUMS_BYTES);
-      hash.update(start);
+      byte[] firstBytes = content.readNBytes(MAX_SUMS_BYTES);
+      hash.update(firstBytes);
       content.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), hash));
-      if (start.length > 0) {
-        hashes.put(name, HexFormat.of().formatHex(hash.digest()));
+      if (firstBytes.length > 0) {
+        hashesByFileName.put(name, HexFormat.of().formatHex(hash.digest()));
       }
-      sums = name.equals("SHA256SUMS") ? new String(start, StandardCharsets.UTF_8) : sums;
+      sha256SumsText =
+          name.equals("SHA256SUMS")
+              ? new String(firstBytes, StandardCharsets.UTF_8)
+              : sha256SumsText;
     }
   }
 
   /**
    * Returns the diagnosis of the archive member that is most likely the backup.
    *
-   * @param printOne the shell command that writes one member to stdout, to which the member's name
-   *     is appended
-   * @param unpackAll the shell command that unpacks the whole archive, to which the target
+   * @param printMemberCommand the shell command that writes one member to stdout, to which the
+   *     member's name is appended
+   * @param unpackAllCommand the shell command that unpacks the whole archive, to which the target
    *     directory is appended
-   * @param newFolder an unused name for that directory
+   * @param newDirectory an unused name for that directory
    */
-  Diagnosis choose(String printOne, String unpackAll, String newFolder) {
+  Diagnosis diagnoseBestMember(
+      String printMemberCommand, String unpackAllCommand, String newDirectory) {
     if (hasIntactUnpackedSnapshot()) {
-      Diagnosis files = Diagnosis.SNAPSHOT.withDetail("as its four files");
+      Diagnosis unpackedDiagnosis = Diagnosis.SNAPSHOT.withDetail("as its four files");
       // Without COPYFILE_DISABLE, tar on macOS adds metadata files, which Vault rejects.
-      return PLAIN_NAME.matcher(folder + "x").matches()
-          ? files.withLeadingCommands(
+      return SAFE_MEMBER_NAME.matcher(unpackedDirectory + "x").matches()
+          ? unpackedDiagnosis.withLeadingCommands(
               "(mkdir %1$s && %2$s %1$s && COPYFILE_DISABLE=1 tar -cf - -C %3$s %4$s)"
                   .formatted(
-                      newFolder,
-                      unpackAll,
-                      Printable.shellWord(newFolder + "/" + folder),
+                      newDirectory,
+                      unpackAllCommand,
+                      Printable.shellWord(newDirectory + "/" + unpackedDirectory),
                       String.join(" ", SNAPSHOT_MEMBERS)),
               "gzip")
           : Diagnosis.withoutCommand(
-              files.layers().getFirst(), Kind.SNAPSHOT, Format.WHOLE_SNAPSHOT_ADVICE);
+              unpackedDiagnosis.layerDescriptions().getFirst(),
+              Kind.SNAPSHOT,
+              Format.WHOLE_SNAPSHOT_ADVICE);
     }
-    if (best.isEmpty()) {
-      return hashes.containsKey("state.bin")
+    if (bestDiagnosis.isEmpty()) {
+      return hashesByFileName.containsKey("state.bin")
           ? Diagnosis.withoutCommand(
               "an incomplete or modified snapshot: state.bin is there, but another file is missing or a checksum doesn't match",
               Kind.UNUSABLE,
@@ -136,20 +145,25 @@ final class SnapshotMemberFinder {
     }
     // If several members could be the backup, suggest a command only if exactly one is a verified
     // snapshot. Any other choice is a guess: an xz file, for example, can be a log.
-    boolean hasOthers = candidates > 1 || hashes.containsKey("state.bin");
-    boolean isUnsure = isBestTied || (hasOthers && best.get().kind() != Kind.SNAPSHOT);
-    Diagnosis found = best.get().withDetail(isUnsure ? bestName + ", among others" : bestName);
-    return isUnsure || !PLAIN_NAME.matcher(bestName).matches()
-        ? found.withManualUnpacking()
-        : found.withLeadingCommands(printOne + " " + Printable.shellWord(bestName));
+    boolean hasOtherCandidates = candidateCount > 1 || hashesByFileName.containsKey("state.bin");
+    boolean isAmbiguous =
+        isBestTied || (hasOtherCandidates && bestDiagnosis.get().kind() != Kind.SNAPSHOT);
+    Diagnosis diagnosis =
+        bestDiagnosis
+            .get()
+            .withDetail(isAmbiguous ? bestMemberName + ", among others" : bestMemberName);
+    return isAmbiguous || !SAFE_MEMBER_NAME.matcher(bestMemberName).matches()
+        ? diagnosis.withManualUnpacking()
+        : diagnosis.withLeadingCommands(
+            printMemberCommand + " " + Printable.shellWord(bestMemberName));
   }
 
   private boolean hasIntactUnpackedSnapshot() {
-    return hashes.size() == SNAPSHOT_MEMBERS.size()
-        && Set.copyOf(sums.lines().toList())
+    return hashesByFileName.size() == SNAPSHOT_MEMBERS.size()
+        && Set.copyOf(sha256SumsText.lines().toList())
             .equals(
                 Set.of(
-                    hashes.get("meta.json") + "  meta.json",
-                    hashes.get("state.bin") + "  state.bin"));
+                    hashesByFileName.get("meta.json") + "  meta.json",
+                    hashesByFileName.get("state.bin") + "  state.bin"));
   }
 }

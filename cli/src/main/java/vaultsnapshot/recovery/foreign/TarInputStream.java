@@ -19,27 +19,27 @@ final class TarInputStream extends BulkReadInputStream {
   private static final Pattern PAX_PATH = Pattern.compile("(?m)^\\d+ path=(.*)$");
 
   private final InputStream archive;
-  private long remaining;
-  private long padding;
+  private long remainingBytes;
+  private long paddingBytes;
 
   TarInputStream(InputStream archive) {
     this.archive = archive;
   }
 
   /** Goes to the next regular file, and returns its name. */
-  Optional<String> next() throws IOException {
+  Optional<String> nextFile() throws IOException {
     Optional<String> longName = Optional.empty();
     while (true) {
       transferTo(OutputStream.nullOutputStream());
-      readFully((int) padding);
+      readFully((int) paddingBytes);
       byte[] block = readFully(TarHeader.BLOCK_BYTES);
-      if (TarHeader.isZero(block)) {
+      if (TarHeader.isAllZeros(block)) {
         return Optional.empty();
       }
       TarHeader header = TarHeader.parse(block, "a file");
-      remaining = header.sizeBytes();
-      padding = -remaining & (TarHeader.BLOCK_BYTES - 1);
-      if (header.type() == TarHeader.REGULAR) {
+      remainingBytes = header.sizeBytes();
+      paddingBytes = -remainingBytes & (TarHeader.BLOCK_BYTES - 1);
+      if (header.type() == TarHeader.TYPE_REGULAR_FILE) {
         return Optional.of(longName.orElse(header.name()));
       }
       String text = new String(readNBytes(MAX_NAME_BYTES), StandardCharsets.UTF_8);
@@ -52,14 +52,14 @@ final class TarInputStream extends BulkReadInputStream {
 
   @Override
   public int read(byte[] buffer, int offset, int length) throws IOException {
-    if (remaining == 0) {
+    if (remainingBytes == 0) {
       return length == 0 ? 0 : -1;
     }
-    int count = archive.read(buffer, offset, (int) Math.min(length, remaining));
+    int count = archive.read(buffer, offset, (int) Math.min(length, remainingBytes));
     if (count < 0) {
       throw new EOFException();
     }
-    remaining -= count;
+    remainingBytes -= count;
     return count;
   }
 

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 final class NumberedSeries {
   /** A job that starts to compress or encrypt its backups adds an extension. */
-  private static final String MORE_EXTENSIONS = "(?:\\..*)?";
+  private static final String EXTRA_EXTENSIONS_REGEX = "(?:\\..*)?";
 
   /** A year has four digits, and a whole date or a timestamp has more. */
   private static final BigInteger MIN_YEAR = BigInteger.valueOf(1000);
@@ -33,11 +33,11 @@ final class NumberedSeries {
         Pattern.compile(
             Stream.of(snapshot.name().split("\\d+", -1))
                 .map(Pattern::quote)
-                .collect(Collectors.joining("(\\d++)", "", MORE_EXTENSIONS)));
+                .collect(Collectors.joining("(\\d++)", "", EXTRA_EXTENSIONS_REGEX)));
   }
 
   /** Returns whether a file is in the series, and has a higher number than the snapshot. */
-  boolean continuesWith(HistoryFile file) {
+  boolean hasHigherNumber(HistoryFile file) {
     return compareNumbers(file, snapshot) > 0;
   }
 
@@ -48,7 +48,7 @@ final class NumberedSeries {
    * 2026-12-31}. A number before the year can be a day, a month or a node, so none may be lower.
    */
   boolean clearlyContinuesWith(HistoryFile file) {
-    if (!continuesWith(file)) {
+    if (!hasHigherNumber(file)) {
       return false;
     }
     BigInteger[] ours = numbersIn(snapshot);
@@ -64,14 +64,15 @@ final class NumberedSeries {
    * so if dates start with the day, or if numbers rotate. A single snapshot shows nothing.
    */
   boolean risesWithTime(List<HistoryFile> files) {
-    List<HistoryFile> byNumber =
+    List<HistoryFile> filesByNumber =
         files.stream()
             .filter(file -> file.isSelectableByTime() && namePattern.matcher(file.name()).matches())
             .sorted(this::compareNumbers)
             .toList();
-    List<HistoryFile> byTime =
-        byNumber.stream().sorted(Comparator.comparing(HistoryFile::time)).toList();
-    return byNumber.equals(byTime) && byTime.stream().map(HistoryFile::time).distinct().count() > 1;
+    List<HistoryFile> filesByTime =
+        filesByNumber.stream().sorted(Comparator.comparing(HistoryFile::time)).toList();
+    return filesByNumber.equals(filesByTime)
+        && filesByTime.stream().map(HistoryFile::time).distinct().count() > 1;
   }
 
   /** Compares the names' numbers from left to right. A name outside the series comes first. */
@@ -80,10 +81,10 @@ final class NumberedSeries {
   }
 
   private BigInteger[] numbersIn(HistoryFile file) {
-    Matcher name = namePattern.matcher(file.name());
-    int count = name.matches() ? name.groupCount() : 0;
+    Matcher nameMatcher = namePattern.matcher(file.name());
+    int count = nameMatcher.matches() ? nameMatcher.groupCount() : 0;
     return IntStream.rangeClosed(1, count)
-        .mapToObj(group -> new BigInteger(name.group(group)))
+        .mapToObj(group -> new BigInteger(nameMatcher.group(group)))
         .toArray(BigInteger[]::new);
   }
 }

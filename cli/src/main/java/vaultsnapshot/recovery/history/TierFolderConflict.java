@@ -31,16 +31,16 @@ public record TierFolderConflict(List<HistoryFile> sample) {
   /** Reads a sample of a history's files, and returns the conflict if there is one. */
   static Optional<TierFolderConflict> find(FolderContents contents, FileClassifier classifier)
       throws IOException, InterruptedException {
-    Map<Boolean, List<ListingEntry>> byIsInTierFolder =
+    Map<Boolean, List<ListingEntry>> filesByIsInTierFolder =
         contents.files().stream()
             .filter(file -> !FileClassifier.isSmallAndNotNamedLikeSnapshot(file))
             .collect(Collectors.groupingBy(file -> SubfolderFilter.isInTierFolder(file.name())));
-    boolean hasFilesInsideAndOutside = byIsInTierFolder.size() == 2;
+    boolean hasFilesInsideAndOutside = filesByIsInTierFolder.size() == 2;
     if (!hasFilesInsideAndOutside) {
       return Optional.empty();
     }
     List<ListingEntry> filesToRead = new ArrayList<>();
-    byIsInTierFolder.values().stream()
+    filesByIsInTierFolder.values().stream()
         .flatMap(List::stream)
         .collect(Collectors.groupingBy(SampleGroup::of))
         .values()
@@ -50,11 +50,12 @@ public record TierFolderConflict(List<HistoryFile> sample) {
             .filter(HistoryFile::isSelectableByTime)
             .sorted(HistoryFile.NEWEST_FIRST)
             .toList();
-    List<HistoryFile> outsideTierFolders =
+    List<HistoryFile> filesOutsideTierFolders =
         sample.stream().filter(file -> !file.isInTierFolder()).toList();
-    boolean tiersAddDrops =
-        !outsideTierFolders.isEmpty() && countDrops(sample) > countDrops(outsideTierFolders);
-    return tiersAddDrops ? Optional.of(new TierFolderConflict(sample)) : Optional.empty();
+    boolean tierFoldersAddDrops =
+        !filesOutsideTierFolders.isEmpty()
+            && countDrops(sample) > countDrops(filesOutsideTierFolders);
+    return tierFoldersAddDrops ? Optional.of(new TierFolderConflict(sample)) : Optional.empty();
   }
 
   /**
@@ -62,10 +63,11 @@ public record TierFolderConflict(List<HistoryFile> sample) {
    * stores snapshots outside them. An old manual snapshot there isn't reason enough.
    */
   boolean shouldSkipTierFolders() {
-    HistoryFile newest = sample.getFirst();
+    HistoryFile newestSnapshot = sample.getFirst();
     return sample.stream()
         .filter(file -> !file.isInTierFolder())
-        .anyMatch(file -> !file.time().plus(MAX_LAG_OF_RUNNING_JOB).isBefore(newest.time()));
+        .anyMatch(
+            file -> !file.time().plus(MAX_LAG_OF_RUNNING_JOB).isBefore(newestSnapshot.time()));
   }
 
   /** Returns the newest drop of the Raft index in the sample. A conflict always has one. */

@@ -34,12 +34,12 @@ public final class TierFolderRules {
    * Returns a file and the snapshots to compare it with: the whole history for a file in a tier
    * folder, and otherwise only the files outside those folders, which have their own positions.
    */
-  public Timeline peersOf(HistoryFile file) {
-    List<ListingEntry> outsideTierFolders =
+  public Timeline comparisonTimelineFor(HistoryFile file) {
+    List<ListingEntry> filesOutsideTierFolders =
         listing.stream().filter(each -> !SubfolderFilter.isInTierFolder(each.name())).toList();
-    return file.isInTierFolder() || outsideTierFolders.size() == listing.size()
+    return file.isInTierFolder() || filesOutsideTierFolders.size() == listing.size()
         ? timeline
-        : new Timeline(outsideTierFolders, classifier, (_, _) -> {});
+        : new Timeline(filesOutsideTierFolders, classifier, (_, _) -> {});
   }
 
   /**
@@ -47,16 +47,16 @@ public final class TierFolderRules {
    * folders: the newest outside them that isn't newer. It knows only the files that any query has
    * read so far, which always include {@link TierFolderConflict}'s sample.
    */
-  Optional<HistoryFile> newestOutsideTierFoldersSoFar(HistoryFile chosen) {
-    if (!chosen.isInTierFolder()) {
+  Optional<HistoryFile> findRunnerUpOutsideTiers(HistoryFile chosenSnapshot) {
+    if (!chosenSnapshot.isInTierFolder()) {
       return Optional.empty();
     }
     return classifier
-        .classifiedSoFar()
+        .filesClassifiedSoFar()
         .filter(file ->
             file.isSelectableByTime()
                 && !file.isInTierFolder()
-                && !file.time().isAfter(chosen.time()))
+                && !file.time().isAfter(chosenSnapshot.time()))
         .min(HistoryFile.NEWEST_FIRST);
   }
 }

@@ -34,53 +34,61 @@ public record EarlyDeletionSearch(SnapshotCatalog catalog) {
 
   /** Returns the S3 keys of the snapshots that were deleted early, oldest first. */
   public List<String> find() throws IOException, InterruptedException {
-    Map<SnapshotName, DeletedObject> deleted = new EarlyDeletions(catalog).listDeleted();
-    if (deleted.isEmpty()) {
+    Map<SnapshotName, DeletedObject> deletedSnapshots = new EarlyDeletions(catalog).listDeleted();
+    if (deletedSnapshots.isEmpty()) {
       return List.of();
     }
     SnapshotListing listing = catalog.readListing();
-    return EarlyDeletions.deletedEarly(deleted, listing, readRetentionBySnapshot(deleted, listing));
+    return EarlyDeletions.selectDeletedEarly(
+        deletedSnapshots, listing, readRetentionBySnapshot(deletedSnapshots, listing));
   }
 
   /**
    * Like {@link #find}, but judges only the wanted snapshots that no longer exist, and ignores
    * misdated ones.
    */
-  public List<String> findAbsent(Predicate<SnapshotName> wanted)
+  public List<String> findAbsent(Predicate<SnapshotName> isWanted)
       throws IOException, InterruptedException {
-    Map<SnapshotName, DeletedObject> deleted = new EarlyDeletions(catalog).listCorrectlyDated();
-    Map<SnapshotName, DeletedObject> judged = new HashMap<>(deleted);
-    judged.keySet().removeIf(wanted.negate());
-    if (judged.isEmpty()) {
+    Map<SnapshotName, DeletedObject> deletedSnapshots =
+        new EarlyDeletions(catalog).listCorrectlyDated();
+    Map<SnapshotName, DeletedObject> snapshotsToJudge = new HashMap<>(deletedSnapshots);
+    snapshotsToJudge.keySet().removeIf(isWanted.negate());
+    if (snapshotsToJudge.isEmpty()) {
       return List.of();
     }
     SnapshotListing listing = catalog.readListing();
-    listing.snapshots().forEach(listed -> judged.remove(listed.name()));
-    return EarlyDeletions.deletedEarly(deleted, listing, readRetentionBySnapshot(judged, listing));
+    listing.snapshots().forEach(listed -> snapshotsToJudge.remove(listed.name()));
+    return EarlyDeletions.selectDeletedEarly(
+        deletedSnapshots, listing, readRetentionBySnapshot(snapshotsToJudge, listing));
   }
 
   /** Returns the retention periods that apply to each deleted snapshot. */
   private Map<SnapshotName, RetentionDays> readRetentionBySnapshot(
-      Map<SnapshotName, DeletedObject> deleted, SnapshotListing listing)
+      Map<SnapshotName, DeletedObject> deletedSnapshots, SnapshotListing listing)
       throws IOException, InterruptedException {
-    Map<SnapshotName, RetentionDays> days = new ConcurrentHashMap<>();
-    Optional<RetentionDays> given = catalog.bucket().settings().retentionDays();
-    if (given.isPresent()) {
-      deleted.keySet().forEach(name -> days.put(name, given.get()));
-      return days;
+    Map<SnapshotName, RetentionDays> retentionBySnapshot = new ConcurrentHashMap<>();
+    Optional<RetentionDays> configuredRetention = catalog.bucket().settings().retentionDays();
+    if (configuredRetention.isPresent()) {
+      deletedSnapshots
+          .keySet()
+          .forEach(name -> retentionBySnapshot.put(name, configuredRetention.get()));
+      return retentionBySnapshot;
     }
-    Optional<RetentionDays> newest = catalog.readNewestRetentionDays(listing);
+    Optional<RetentionDays> newestRetention = catalog.readNewestRetentionDays(listing);
     // Read the retention settings from each deleted snapshot's own metadata, because any other
     // snapshot could be forged. The newest snapshot's settings can only lengthen the periods.
     ParallelCalls.run(calls -> {
-      for (Map.Entry<SnapshotName, DeletedObject> each : deleted.entrySet()) {
+      for (Map.Entry<SnapshotName, DeletedObject> each : deletedSnapshots.entrySet()) {
         calls.add(() -> {
-          RetentionDays then = readStoredRetention(each.getValue()).orElse(DEFAULT_RETENTION);
-          days.put(each.getKey(), newest.map(then::maxPerTier).orElse(then));
+          RetentionDays storedRetention =
+              readStoredRetention(each.getValue()).orElse(DEFAULT_RETENTION);
+          retentionBySnapshot.put(
+              each.getKey(),
+              newestRetention.map(storedRetention::maxPerTier).orElse(storedRetention));
         });
       }
     });
-    return days;
+    return retentionBySnapshot;
   }
 
   /**

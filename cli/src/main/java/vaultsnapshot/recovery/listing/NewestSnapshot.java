@@ -23,12 +23,13 @@ import vaultsnapshot.core.text.Amounts;
 /**
  * Finds the snapshot with the newest data up to a given time.
  *
- * @param notes receives a message if the snapshots have several cluster IDs. After a rebuild, users
- *     may want the old cluster's data. Also receives one about the snapshots that can't be read
+ * @param noteSink receives a message if the snapshots have several cluster IDs. After a rebuild,
+ *     users may want the old cluster's data. Also receives one about the snapshots that can't be
+ *     read
  */
-public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
+public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> noteSink) {
   /** The most snapshots whose metadata a search reads. Each costs one S3 request. */
-  private static final int MAX_CHECKED = 100;
+  private static final int MAX_CANDIDATES = 100;
 
   /**
    * How long after the time in a snapshot's name its download can begin, if the event arrived on
@@ -42,91 +43,93 @@ public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> notes) {
    *
    * @throws BucketException if S3 refuses a snapshot that may be the newest
    */
-  public Optional<SnapshotName> find(Instant until) throws IOException, InterruptedException {
+  public Optional<SnapshotName> find(Instant cutoff) throws IOException, InterruptedException {
     List<ListedSnapshot> candidates =
         catalog.list().stream()
-            .filter(listed -> !listed.name().scheduledAt().isAfter(until))
+            .filter(listed -> !listed.name().scheduledAt().isAfter(cutoff))
             .filter(listed -> !listed.name().isPreRestoreBackup())
-            .limit(MAX_CHECKED)
+            .limit(MAX_CANDIDATES)
             .toList();
-    Map<ListedSnapshot, BucketException> refused = new LinkedHashMap<>();
-    List<SnapshotName> notFound = new ArrayList<>();
+    Map<ListedSnapshot, BucketException> refusals = new LinkedHashMap<>();
+    List<SnapshotName> missingNames = new ArrayList<>();
     Optional<SnapshotName> newest = Optional.empty();
     Instant newestTime = Instant.MIN;
-    Map<String, String> newestByCluster = new LinkedHashMap<>();
+    Map<String, String> newestLineByCluster = new LinkedHashMap<>();
     for (ListedSnapshot listed : candidates) {
       SnapshotName name = listed.name();
-      Optional<BucketObject> stored;
+      Optional<BucketObject> storedObject;
       try {
-        stored = catalog.find(name);
+        storedObject = catalog.find(name);
       } catch (BucketException failure) {
         // Fail early for the newest name, because the credentials may not read any snapshot.
         if (!failure.isPermanentDenial() || listed.equals(candidates.getFirst())) {
           throw failure;
         }
-        refused.put(listed, failure);
+        refusals.put(listed, failure);
         continue;
       }
-      if (stored.isEmpty()) {
-        notFound.add(name);
+      if (storedObject.isEmpty()) {
+        missingNames.add(name);
         continue;
       }
-      Instant takenAt = ObjectMetadata.takenAt(name, stored.get());
-      boolean named =
-          name.scheduledAt().equals(until)
-              && takenAt.isBefore(until.plus(MAX_DOWNLOAD_START_DELAY));
-      if (takenAt.isAfter(until) && !named) {
+      Instant takenAt = ObjectMetadata.takenAt(name, storedObject.get());
+      boolean isSelectedByExactTime =
+          name.scheduledAt().equals(cutoff)
+              && takenAt.isBefore(cutoff.plus(MAX_DOWNLOAD_START_DELAY));
+      if (takenAt.isAfter(cutoff) && !isSelectedByExactTime) {
         continue;
       }
       if (takenAt.isAfter(newestTime)) {
         newest = Optional.of(name);
         newestTime = takenAt;
       }
-      String line = "\n  " + name.key() + " from " + ObjectMetadata.describeCluster(stored.get());
-      stored.get().clusterId().ifPresent(id -> newestByCluster.putIfAbsent(id, line));
+      String line =
+          "\n  " + name.key() + " from " + ObjectMetadata.describeCluster(storedObject.get());
+      storedObject.get().clusterId().ifPresent(id -> newestLineByCluster.putIfAbsent(id, line));
     }
-    skipUnlessPossiblyNewer(refused, newestTime);
-    if (newest.isEmpty() && !notFound.isEmpty() && catalog.isListed(notFound.getFirst())) {
-      throw new ExplainedException(notFound.getFirst().key() + ": " + SnapshotCatalog.NOT_SERVED);
+    requireRefusedAreOlder(refusals, newestTime);
+    if (newest.isEmpty() && !missingNames.isEmpty() && catalog.isListed(missingNames.getFirst())) {
+      throw new ExplainedException(
+          missingNames.getFirst().key() + ": " + SnapshotCatalog.LISTED_BUT_404_MESSAGE);
     }
-    newest.ifPresent(choice -> warnIfNewer(notFound, choice));
-    if (newestByCluster.size() > 1) {
-      notes.accept(
+    newest.ifPresent(choice -> warnIfNewer(missingNames, choice));
+    if (newestLineByCluster.size() > 1) {
+      noteSink.accept(
           "This S3 prefix has snapshots from %s different cluster IDs, which is normal after a rebuild. Using the newest snapshot, %s. To use another cluster's data, specify its snapshot. The newest snapshot of each cluster:%s"
               .formatted(
-                  newestByCluster.size(),
+                  newestLineByCluster.size(),
                   newest.orElseThrow().key(),
-                  String.join("", newestByCluster.values())));
+                  String.join("", newestLineByCluster.values())));
     }
     return newest;
   }
 
-  private void skipUnlessPossiblyNewer(
-      Map<ListedSnapshot, BucketException> refused, Instant choiceTime) throws BucketException {
-    for (Map.Entry<ListedSnapshot, BucketException> each : refused.entrySet()) {
-      if (!each.getKey().wasTakenBefore(choiceTime)) {
+  private void requireRefusedAreOlder(
+      Map<ListedSnapshot, BucketException> refusals, Instant choiceTime) throws BucketException {
+    for (Map.Entry<ListedSnapshot, BucketException> each : refusals.entrySet()) {
+      if (!each.getKey().wasCertainlyTakenBefore(choiceTime)) {
         throw each.getValue();
       }
     }
-    if (!refused.isEmpty()) {
-      notes.accept(
+    if (!refusals.isEmpty()) {
+      noteSink.accept(
           "Skipped %s that can't be read. %s"
               .formatted(
-                  Amounts.count(refused.size(), "older snapshot"),
-                  Failures.messageAsSentence(refused.values().iterator().next())));
+                  Amounts.count(refusals.size(), "older snapshot"),
+                  Failures.messageAsSentence(refusals.values().iterator().next())));
     }
   }
 
-  private void warnIfNewer(List<SnapshotName> notFound, SnapshotName choice) {
-    List<String> newer =
-        notFound.stream()
+  private void warnIfNewer(List<SnapshotName> missingNames, SnapshotName choice) {
+    List<String> newerKeys =
+        missingNames.stream()
             .filter(name -> SnapshotName.OLDEST_FIRST.compare(name, choice) > 0)
             .map(SnapshotName::key)
             .toList();
-    if (!newer.isEmpty()) {
-      notes.accept(
+    if (!newerKeys.isEmpty()) {
+      noteSink.accept(
           "Warning: Using %s, although S3 listed a newer snapshot, because the request for it got a 404: %s. It has just been deleted, or a gateway is failing. To check, run 'vault-snapshot list'."
-              .formatted(choice.key(), InputProblems.joinFirstTen(newer, ", ")));
+              .formatted(choice.key(), InputProblems.joinFirstTen(newerKeys, ", ")));
     }
   }
 }

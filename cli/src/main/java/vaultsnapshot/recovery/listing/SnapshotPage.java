@@ -15,19 +15,19 @@ import vaultsnapshot.core.text.RecordJson;
  * A page of a cluster's snapshots, newest first.
  *
  * @param total the number of snapshots on all pages
- * @param next the S3 key of the next page's first snapshot; absent on the last page
- * @param earliestExpiry when each snapshot can expire at the earliest, by S3 key, if the retention
- *     settings are known
- * @param newestFailure why the cluster's newest snapshot, or its newest scheduled one, can't be
+ * @param nextPageKey the S3 key of the next page's first snapshot; absent on the last page
+ * @param earliestExpiryByKey when each snapshot can expire at the earliest, by S3 key, if the
+ *     retention settings are known
+ * @param failureOfNewest why the cluster's newest snapshot, or its newest scheduled one, can't be
  *     read, even if it is on another page
  */
 public record SnapshotPage(
     String cluster,
     int total,
     List<Entry> entries,
-    Optional<String> next,
-    Map<String, Instant> earliestExpiry,
-    Optional<ExplainedException> newestFailure) {
+    Optional<String> nextPageKey,
+    Map<String, Instant> earliestExpiryByKey,
+    Optional<ExplainedException> failureOfNewest) {
 
   /**
    * One snapshot on the page.
@@ -60,10 +60,10 @@ public record SnapshotPage(
   /**
    * Returns the page as indented JSON.
    *
-   * @param deletedEarly the S3 keys of the snapshots that were deleted before they expired, as
+   * @param keysDeletedEarly the S3 keys of the snapshots that were deleted before they expired, as
    *     found by {@link EarlyDeletionSearch}; absent if that search wasn't possible
    */
-  public String toJson(Optional<List<String>> deletedEarly) {
+  public String toJson(Optional<List<String>> keysDeletedEarly) {
     JsonArray list = new JsonArray();
     for (Entry entry : entries) {
       JsonObject json = RecordJson.toObject(entry);
@@ -80,10 +80,10 @@ public record SnapshotPage(
             "total",
             total,
             "next",
-            next,
+            nextPageKey,
             "deletedEarly",
             // A job that only checks for an empty list must fail if the snapshots are unreadable.
-            deletedEarly.filter(keys -> !keys.isEmpty() || newestFailure.isEmpty()),
+            keysDeletedEarly.filter(keys -> !keys.isEmpty() || failureOfNewest.isEmpty()),
             "snapshots",
             list));
   }

@@ -31,50 +31,63 @@ import vaultsnapshot.recovery.listing.SnapshotRowReader.Lookup;
  * Lists snapshots page by page, with details from their receipts, S3 metadata and tags, and from
  * the last backup audit.
  *
- * @param notes receives warnings for the user about what couldn't be read
+ * @param noteSink receives warnings for the user about what couldn't be read
  */
-public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consumer<String> notes) {
+public record SnapshotPageReader(
+    SnapshotCatalog catalog, String cluster, Consumer<String> noteSink) {
 
   /**
    * Reads one page.
    *
    * @param since a time before which snapshots are left out; empty to list all snapshots
-   * @param from the first snapshot of the page, from {@link SnapshotPage#next}; empty for the first
-   *     page
-   * @param size the number of snapshots on a page; each needs up to five requests to S3
+   * @param pageStart the first snapshot of the page, from {@link SnapshotPage#nextPageKey}; empty
+   *     for the first page
+   * @param pageSize the number of snapshots on a page; each needs up to five requests to S3
    */
-  public SnapshotPage page(Optional<Instant> since, Optional<SnapshotName> from, int size)
+  public SnapshotPage readPage(
+      Optional<Instant> since, Optional<SnapshotName> pageStart, int pageSize)
       throws IOException, InterruptedException {
     SnapshotListing listing = catalog.readListing();
-    List<ListedSnapshot> all =
+    List<ListedSnapshot> allSnapshots =
         since.isPresent()
-            ? catalog.takenSince(since.get(), listing.snapshots())
+            ? catalog.selectTakenSince(since.get(), listing.snapshots())
             : listing.snapshots();
-    List<ListedSnapshot> rest = from.isPresent() ? startingAt(from.get(), all) : all;
-    List<ListedSnapshot> shown = rest.subList(0, Math.min(size, rest.size()));
-    Optional<String> next = rest.stream().skip(size).findFirst().map(each -> each.name().key());
+    List<ListedSnapshot> remainingSnapshots =
+        pageStart.isPresent() ? startingAt(pageStart.get(), allSnapshots) : allSnapshots;
+    List<ListedSnapshot> pageSnapshots =
+        remainingSnapshots.subList(0, Math.min(pageSize, remainingSnapshots.size()));
+    Optional<String> nextPageKey =
+        remainingSnapshots.stream().skip(pageSize).findFirst().map(each -> each.name().key());
 
-    RetentionSetting setting = all.isEmpty() ? RetentionSetting.NONE : readSetting(listing);
+    RetentionSetting setting =
+        allSnapshots.isEmpty() ? RetentionSetting.NONE : readSetting(listing);
     SnapshotExpiry expiry =
-        new SnapshotExpiry(catalog, listing, setting.days().orElse(RetentionDays.FOR_EVER));
-    SnapshotRowReader rows =
+        new SnapshotExpiry(catalog, listing, setting.days().orElse(RetentionDays.FOREVER));
+    SnapshotRowReader rowReader =
         new SnapshotRowReader(catalog, expiry, readLastAudit(listing), setting.labelIfNoExpiry());
 
     List<SnapshotPage.Entry> entries = new ArrayList<>();
     Map<ListedSnapshot, ExplainedException> failures = new LinkedHashMap<>();
-    for (ListedSnapshot listed : shown) {
-      Optional<Lookup> lookup = rows.lookUp(listed);
+    for (ListedSnapshot listed : pageSnapshots) {
+      Optional<Lookup> lookup = rowReader.lookUp(listed);
       if (lookup.isPresent()) {
-        entries.add(rows.readRow(listed, lookup.get()));
+        entries.add(rowReader.readRow(listed, lookup.get()));
         lookup.get().failure().ifPresent(failure -> failures.put(listed, failure));
       }
     }
 
-    Optional<ExplainedException> newestFailure =
-        all.isEmpty() ? Optional.empty() : findFailureOfNewest(listing, rows, shown, failures);
-    warnOfOtherFailures(failures.values(), newestFailure);
+    Optional<ExplainedException> failureOfNewest =
+        allSnapshots.isEmpty()
+            ? Optional.empty()
+            : findFailureOfNewest(listing, rowReader, pageSnapshots, failures);
+    warnOfOtherFailures(failures.values(), failureOfNewest);
     return new SnapshotPage(
-        cluster, all.size(), entries, next, earliestExpiry(listing, setting), newestFailure);
+        cluster,
+        allSnapshots.size(),
+        entries,
+        nextPageKey,
+        earliestExpiry(listing, setting),
+        failureOfNewest);
   }
 
   /**
@@ -82,9 +95,9 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
    * expired since the previous page was read.
    */
   private static List<ListedSnapshot> startingAt(
-      SnapshotName first, List<ListedSnapshot> newestFirst) {
+      SnapshotName pageStart, List<ListedSnapshot> newestFirst) {
     return newestFirst.stream()
-        .dropWhile(listed -> SnapshotName.OLDEST_FIRST.compare(listed.name(), first) > 0)
+        .dropWhile(listed -> SnapshotName.OLDEST_FIRST.compare(listed.name(), pageStart) > 0)
         .toList();
   }
 
@@ -95,15 +108,15 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
         new RetentionSetting(Optional.empty(), SnapshotRowReader.UNKNOWN_RETENTION);
 
     static RetentionSetting of(Optional<RetentionDays> days) {
-      return new RetentionSetting(days, RetentionTag.KEPT);
+      return new RetentionSetting(days, RetentionTag.KEEP_FOREVER_VALUE);
     }
   }
 
   private RetentionSetting readSetting(SnapshotListing listing)
       throws IOException, InterruptedException {
-    Task<RetentionSetting> read =
+    Task<RetentionSetting> readTask =
         () -> RetentionSetting.of(catalog.readNewestRetentionDays(listing));
-    return Task.runOrEmptyOnPermanentFailure(read).orElse(RetentionSetting.REFUSED);
+    return Task.runOrEmptyOnPermanentFailure(readTask).orElse(RetentionSetting.REFUSED);
   }
 
   private Optional<LastAudit> readLastAudit(SnapshotListing listing)
@@ -111,7 +124,7 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
     try {
       return LastAudit.read(catalog, listing);
     } catch (ExplainedException unreadable) {
-      notes.accept(
+      noteSink.accept(
           "The result of the last backup audit can't be read, so a damaged snapshot may be shown as verified. "
               + unreadable.getMessage());
       return Optional.empty();
@@ -126,16 +139,16 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
    */
   private static Optional<ExplainedException> findFailureOfNewest(
       SnapshotListing listing,
-      SnapshotRowReader rows,
-      List<ListedSnapshot> shown,
+      SnapshotRowReader rowReader,
+      List<ListedSnapshot> pageSnapshots,
       Map<ListedSnapshot, ExplainedException> failuresOfShown)
       throws IOException, InterruptedException {
     for (ListedSnapshot newest :
-        List.of(listing.snapshots().getFirst(), listing.scheduledOrElseAll().getFirst())) {
+        List.of(listing.snapshots().getFirst(), listing.scheduledOrElseManual().getFirst())) {
       Optional<ExplainedException> failure =
-          shown.contains(newest)
+          pageSnapshots.contains(newest)
               ? Optional.ofNullable(failuresOfShown.get(newest))
-              : rows.lookUp(newest).flatMap(Lookup::failure);
+              : rowReader.lookUp(newest).flatMap(Lookup::failure);
       if (failure.isPresent()) {
         return failure;
       }
@@ -156,11 +169,11 @@ public record SnapshotPageReader(SnapshotCatalog catalog, String cluster, Consum
    */
   private void warnOfOtherFailures(
       Collection<ExplainedException> failures, Optional<ExplainedException> newest) {
-    Set<String> explained =
+    Set<String> explainedLabels =
         new HashSet<>(newest.map(SnapshotRowReader::failureLabel).stream().toList());
     for (ExplainedException failure : failures) {
-      if (explained.add(SnapshotRowReader.failureLabel(failure))) {
-        notes.accept(
+      if (explainedLabels.add(SnapshotRowReader.failureLabel(failure))) {
+        noteSink.accept(
             "Warning: Not all snapshots can be read. " + Failures.messageAsSentence(failure));
       }
     }

@@ -27,13 +27,13 @@ import vaultsnapshot.core.tasks.Task;
 /**
  * Reads one snapshot's row of a {@link SnapshotPage}.
  *
- * @param audit the last backup audit's result, if it could be read
+ * @param lastAudit the last backup audit's result, if it could be read
  * @param labelIfNoExpiry the retention to show if no expiry can be calculated
  */
 record SnapshotRowReader(
     SnapshotCatalog catalog,
     SnapshotExpiry expiry,
-    Optional<LastAudit> audit,
+    Optional<LastAudit> lastAudit,
     String labelIfNoExpiry) {
   /** The retention to show if S3 refuses to reveal it. */
   static final String UNKNOWN_RETENTION = "?";
@@ -45,20 +45,21 @@ record SnapshotRowReader(
    * @param failure why S3 hasn't told everything
    */
   record Lookup(
-      Optional<BucketObject> stored,
+      Optional<BucketObject> storedObject,
       Optional<Receipt> receipt,
       List<String> problems,
       Optional<ExplainedException> failure) {
-    static Lookup failed(Optional<BucketObject> stored, ExplainedException failure) {
+    static Lookup failed(Optional<BucketObject> storedObject, ExplainedException failure) {
       return new Lookup(
-          stored, Optional.empty(), List.of(failureLabel(failure)), Optional.of(failure));
+          storedObject, Optional.empty(), List.of(failureLabel(failure)), Optional.of(failure));
     }
 
     Optional<Long> raftIndex() {
       if (receipt.isPresent()) {
         return Optional.of(receipt.get().content().raftIndex());
       }
-      return stored.flatMap(object -> ObjectMetadata.number(object, ObjectMetadata.APPLIED_INDEX));
+      return storedObject.flatMap(
+          object -> ObjectMetadata.longValue(object, ObjectMetadata.APPLIED_INDEX));
     }
   }
 
@@ -79,16 +80,16 @@ record SnapshotRowReader(
   Optional<Lookup> lookUp(ListedSnapshot listed) throws IOException, InterruptedException {
     SnapshotName name = listed.name();
     try {
-      Optional<BucketObject> stored = catalog.findWithChecksum(name);
-      if (stored.isPresent()) {
-        return Optional.of(checkStored(listed, stored.get()));
+      Optional<BucketObject> storedObject = catalog.findWithChecksum(name);
+      if (storedObject.isPresent()) {
+        return Optional.of(checkStored(listed, storedObject.get()));
       }
       if (!catalog.isListed(name)) {
         return Optional.empty();
       }
-      ExplainedException notServed =
-          new ExplainedException(name.key() + ": " + SnapshotCatalog.NOT_SERVED);
-      return Optional.of(Lookup.failed(Optional.empty(), notServed));
+      ExplainedException notServedError =
+          new ExplainedException(name.key() + ": " + SnapshotCatalog.LISTED_BUT_404_MESSAGE);
+      return Optional.of(Lookup.failed(Optional.empty(), notServedError));
     } catch (BucketException failure) {
       if (!failure.isPermanentDenial()) {
         throw failure;
@@ -100,24 +101,24 @@ record SnapshotRowReader(
     }
   }
 
-  private Lookup checkStored(ListedSnapshot listed, BucketObject stored)
+  private Lookup checkStored(ListedSnapshot listed, BucketObject storedObject)
       throws IOException, InterruptedException {
     List<String> problems = new ArrayList<>();
-    if (!stored.isReadable()) {
-      problems.add("archived in " + stored.storageClass());
+    if (!storedObject.isReadable()) {
+      problems.add("archived in " + storedObject.storageClass());
     }
     Optional<Receipt> receipt = Optional.empty();
     if (!hasReceiptExpiredFirst(listed)) {
       StoredSnapshotCheck check = new StoredSnapshotCheck(catalog, Cores.ONE, _ -> {});
-      receipt = check.checkReceipt(listed.name(), stored, problems);
+      receipt = check.checkReceipt(listed.name(), storedObject, problems);
     }
-    return new Lookup(Optional.of(stored), receipt, problems, Optional.empty());
+    return new Lookup(Optional.of(storedObject), receipt, problems, Optional.empty());
   }
 
   /** S3 deletes an expired snapshot and its receipt separately, so either can go first. */
   private boolean hasReceiptExpiredFirst(ListedSnapshot listed) throws InterruptedException {
     return !listed.hasReceipt()
-        && expiry.mayHaveExpired(listed.name())
+        && expiry.mayBeTaggedToExpire(listed.name())
         && expiry.isTaggedToExpire(listed.name());
   }
 
@@ -126,12 +127,13 @@ record SnapshotRowReader(
     SnapshotName name = listed.name();
     ShownRetention retention = readRetention(expiry.periodOf(name));
 
-    Optional<BucketObject> stored = lookup.stored();
+    Optional<BucketObject> storedObject = lookup.storedObject();
     Instant takenAt =
-        stored.map(object -> ObjectMetadata.takenAt(name, object)).orElse(name.scheduledAt());
-    long sizeBytes = stored.map(BucketObject::sizeBytes).orElse(listed.sizeBytes());
-    Optional<String> clusterId = stored.flatMap(BucketObject::clusterId);
-    Optional<String> defect = audit.flatMap(last -> last.summarizeDefectOf(listed));
+        storedObject.map(object -> ObjectMetadata.takenAt(name, object)).orElse(name.scheduledAt());
+    long sizeBytes = storedObject.map(BucketObject::sizeBytes).orElse(listed.sizeBytes());
+    Optional<String> clusterId = storedObject.flatMap(BucketObject::clusterId);
+    Optional<String> defect =
+        lastAudit.flatMap(auditResult -> auditResult.summarizeDefectOf(listed));
     Optional<String> unverifiedReason = defect.or(() -> lookup.problems().stream().findFirst());
 
     return new SnapshotPage.Entry(
@@ -149,24 +151,25 @@ record SnapshotRowReader(
 
   private ShownRetention readRetention(RetentionPeriod period)
       throws IOException, InterruptedException {
-    Optional<Optional<String>> unlessRefused =
+    Optional<Optional<String>> tagUnlessRefused =
         Task.runOrEmptyOnPermanentFailure(() -> catalog.readRetentionTag(period.name()));
-    if (unlessRefused.isEmpty()) {
+    if (tagUnlessRefused.isEmpty()) {
       // Some S3-compatible stores don't support tags, and read-only credentials often can't read
       // them.
       return new ShownRetention(Optional.of(UNKNOWN_RETENTION), Optional.empty());
     }
 
-    Optional<String> tag = unlessRefused.get();
+    Optional<String> tag = tagUnlessRefused.get();
     Instant storedAt = period.snapshot().storedAt();
-    Instant end =
+    Instant expiryTime =
         period.isExpiredByTag(tag)
             ? RetentionTag.expiryTimeOf(period.expiryTag(), storedAt, expiry.days())
-            : expiry.expiryTime(period, tag);
-    boolean expires = Duration.between(storedAt, end).toDays() < RetentionDays.FOR_EVER.longest();
+            : expiry.findExpiryTimeOrLongest(period, tag);
+    boolean expires =
+        Duration.between(storedAt, expiryTime).toDays() < RetentionDays.FOREVER.longestDays();
     if (expires) {
       Optional<String> tier = period.tier().map(RetentionTier::tagValue);
-      return new ShownRetention(tag.or(() -> tier), Optional.of(end));
+      return new ShownRetention(tag.or(() -> tier), Optional.of(expiryTime));
     }
     // The newest snapshots have no tier, and show no label.
     Optional<String> label = period.tier().map(_ -> labelIfNoExpiry);

@@ -23,8 +23,8 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  * its ID.
  *
  * <p>The merge first decides which aliases to revert or remove, and only then changes the draft.
- * Without {@link IdentityMergeOptions#overwrites}, as in a plain {@code recover}, it only recovers
- * deleted aliases, which can displace an entity that a login created.
+ * Without {@link IdentityMergeOptions#overwritesExisting}, as in a plain {@code recover}, it only
+ * recovers deleted aliases, which can displace an entity that a login created.
  */
 final class AliasMerge {
   private final IdentityDraft draft;
@@ -40,7 +40,7 @@ final class AliasMerge {
    * The auth methods by accessor. Each is taken from the first state that has it: before the
    * incident, after it, or now.
    */
-  private final Map<String, MountState> methodsByAccessor = new HashMap<>();
+  private final Map<String, MountState> authMethodsByAccessor = new HashMap<>();
 
   /** The IDs of the aliases that the incident added and that the merge removes. */
   private final Set<String> idsToRemove = new HashSet<>();
@@ -61,7 +61,7 @@ final class AliasMerge {
      * Returns a key that two aliases share if their owner can't have both. An entity can have one
      * alias per auth method, and a group only one in total.
      */
-    String slot() {
+    String ownerSlotKey() {
       return owner.id() + (owner.isEntity() ? alias.accessor() : "");
     }
 
@@ -74,10 +74,10 @@ final class AliasMerge {
   }
 
   /** The current aliases that the merge leaves where they are. */
-  private record StayingAliases(Map<String, OwnedAlias> byLogin, Map<String, OwnedAlias> bySlot) {
+  private record RemainingAliases(Map<String, OwnedAlias> byLogin, Map<String, OwnedAlias> bySlot) {
     /** Returns those that can't exist beside this alias, because they have its login or slot. */
     List<OwnedAlias> rivalsOf(OwnedAlias alias) {
-      return Stream.of(byLogin.get(alias.loginKey()), bySlot.get(alias.slot()))
+      return Stream.of(byLogin.get(alias.loginKey()), bySlot.get(alias.ownerSlotKey()))
           .filter(Objects::nonNull)
           .distinct()
           .toList();
@@ -104,13 +104,13 @@ final class AliasMerge {
     for (ClusterState state : List.of(states.before, states.after, states.now)) {
       state
           .mountsNotBeingDisabled()
-          .forEach(method -> methodsByAccessor.putIfAbsent(method.mount().accessor(), method));
+          .forEach(method -> authMethodsByAccessor.putIfAbsent(method.mount().accessor(), method));
     }
   }
 
   void run() {
     for (OwnedAlias after : afterById.values()) {
-      if (draft.options.overwrites() && !beforeById.containsKey(after.id())) {
+      if (draft.options.overwritesExisting() && !beforeById.containsKey(after.id())) {
         revertAddition(after);
       }
     }
@@ -119,12 +119,12 @@ final class AliasMerge {
         revertChange(old);
       }
     }
-    dropBlocked();
+    dropBlockedReverts();
 
     displaceRivals();
     detachFromCurrentOwners();
     for (OwnedAlias old : aliasesToRevert.values()) {
-      draft.change(old.owner().id(), owner -> owner.withAlias(old.alias()));
+      draft.updateIfPresent(old.owner().id(), owner -> owner.withAlias(old.alias()));
     }
   }
 
@@ -132,20 +132,21 @@ final class AliasMerge {
    * Removes an alias that the incident added. If the incident also added the alias's entity or
    * group, both are kept.
    */
-  private void revertAddition(OwnedAlias added) {
-    OwnedAlias current = nowById.get(added.id());
+  private void revertAddition(OwnedAlias addedAlias) {
+    OwnedAlias current = nowById.get(addedAlias.id());
     if (current == null
-        || draft.before.get(added.owner().id()).isEmpty()
-        || !wants(added)
-        || replacesDeadAlias(added)) {
+        || draft.before.get(addedAlias.owner().id()).isEmpty()
+        || !wants(addedAlias)
+        || replacesAliasOfGoneMethod(addedAlias)) {
       return;
     }
-    if (isMethodExcluded(added)) {
-      reportMethodLeftOut(added);
-    } else if (added.isSame(current)) {
-      idsToRemove.add(added.id());
+    if (isMethodExcluded(addedAlias)) {
+      reportMethodLeftOut(addedAlias);
+    } else if (addedAlias.isSame(current)) {
+      idsToRemove.add(addedAlias.id());
     } else {
-      draft.reportUnreverted(added.owner().id(), MergeSkipReason.EDITED_LATER, List.of("aliases"));
+      draft.reportUnreverted(
+          addedAlias.owner().id(), MergeSkipReason.EDITED_LATER, List.of("aliases"));
     }
   }
 
@@ -154,10 +155,10 @@ final class AliasMerge {
    * name, whose auth method is gone. The added alias is then kept, because the user needs it to log
    * in.
    */
-  private boolean replacesDeadAlias(OwnedAlias added) {
-    Identity owner = draft.before.get(added.owner().id()).orElseThrow();
+  private boolean replacesAliasOfGoneMethod(OwnedAlias addedAlias) {
+    Identity owner = draft.before.get(addedAlias.owner().id()).orElseThrow();
     return owner.aliases().stream()
-        .filter(old -> old.name().equals(added.alias().name()))
+        .filter(old -> old.name().equals(addedAlias.alias().name()))
         .anyMatch(old -> !hasMethodAfterwards(new OwnedAlias(owner, old)));
   }
 
@@ -165,7 +166,7 @@ final class AliasMerge {
   private void revertChange(OwnedAlias old) {
     OwnedAlias after = afterById.get(old.id());
     OwnedAlias current = nowById.get(old.id());
-    if (old.isSame(current) || !isChosen(old, after)) {
+    if (old.isSame(current) || !isChangeSelected(old, after)) {
       return;
     }
     boolean stillHasIncidentsEdit = after != null && after.isSame(current);
@@ -176,7 +177,7 @@ final class AliasMerge {
     String owner = old.owner().id();
     if (draft.get(owner).isEmpty()) {
       if (after != null && stillHasIncidentsEdit && wants(after)) {
-        takeFromNewOwner(old, after);
+        removeFromNewOwnerOrReport(old, after);
       }
     } else if (isMethodExcluded(old) || !hasMethodAfterwards(old)) {
       reportMethodLeftOut(old);
@@ -185,7 +186,7 @@ final class AliasMerge {
     } else if (current == null) {
       aliasesToRevert.put(old.id(), old);
     } else {
-      overwrite(old, current);
+      revertExistingOrReport(old, current);
     }
   }
 
@@ -199,9 +200,9 @@ final class AliasMerge {
   }
 
   /** Reverts an alias that still exists, if the merge may change its current owner. */
-  private void overwrite(OwnedAlias old, OwnedAlias current) {
+  private void revertExistingOrReport(OwnedAlias old, OwnedAlias current) {
     String currentOwner = current.owner().id();
-    if (!draft.options.overwrites()) {
+    if (!draft.options.overwritesExisting()) {
       reportConflict(old, current);
     } else if (selection.excludes(draft.refOf(currentOwner))) {
       draft.reportUnreverted(
@@ -219,15 +220,15 @@ final class AliasMerge {
    * so that its logins don't keep the new owner's permissions. If the incident itself deleted the
    * old owner or created the new one, the alias stays where it is, and is reported as not reverted.
    */
-  private void takeFromNewOwner(OwnedAlias old, OwnedAlias moved) {
+  private void removeFromNewOwnerOrReport(OwnedAlias old, OwnedAlias movedAlias) {
     String owner = old.owner().id();
-    if (draft.wasDeleted(owner) || draft.before.get(moved.owner().id()).isEmpty()) {
+    if (draft.wasDeletedByIncident(owner) || draft.before.get(movedAlias.owner().id()).isEmpty()) {
       draft.reportUnreverted(
-          moved.owner().id(),
+          movedAlias.owner().id(),
           MergeSkipReason.LINK_LEFT_OUT,
           List.of(draft.refOf(owner).path().text()));
     } else {
-      idsToRemove.add(moved.id());
+      idsToRemove.add(movedAlias.id());
     }
   }
 
@@ -248,8 +249,8 @@ final class AliasMerge {
    * Returns whether the user's selection includes the incident's change to an alias. An alias that
    * the incident moved is selected through either its old or its new owner.
    */
-  private boolean isChosen(OwnedAlias old, @Nullable OwnedAlias after) {
-    if (!draft.options.overwrites()) {
+  private boolean isChangeSelected(OwnedAlias old, @Nullable OwnedAlias after) {
+    if (!draft.options.overwritesExisting()) {
       return wants(old) && isRecoverableWithoutOverwriting(old);
     }
     boolean isSelected =
@@ -263,7 +264,7 @@ final class AliasMerge {
    */
   private boolean isRecoverableWithoutOverwriting(OwnedAlias old) {
     String owner = old.owner().id();
-    if (draft.wasDeleted(owner)) {
+    if (draft.wasDeletedByIncident(owner)) {
       return draft.get(owner).isPresent();
     }
     boolean wasDeleted = !afterById.containsKey(old.id());
@@ -290,13 +291,15 @@ final class AliasMerge {
    * Gives up reverting each alias that would conflict with an alias that stays. This repeats until
    * nothing changes, because an alias that isn't reverted can block another one.
    */
-  private void dropBlocked() {
+  private void dropBlockedReverts() {
     for (boolean hasChanged = true; hasChanged; ) {
       hasChanged = false;
-      StayingAliases staying = findStaying();
+      RemainingAliases remainingAliases = findRemainingAliases();
       for (OwnedAlias old : List.copyOf(aliasesToRevert.values())) {
         Optional<OwnedAlias> blocker =
-            staying.rivalsOf(old).stream().filter(rival -> !mayBeDisplaced(rival)).findFirst();
+            remainingAliases.rivalsOf(old).stream()
+                .filter(rival -> !mayBeDisplaced(rival))
+                .findFirst();
         if (blocker.isPresent()) {
           aliasesToRevert.remove(old.id());
           reportConflict(old, blocker.get());
@@ -318,13 +321,13 @@ final class AliasMerge {
   }
 
   /**
-   * Removes the aliases that are in the way of reverted ones. {@link #dropBlocked} has left only
-   * rivals that may be displaced. An entity that a login created for the rival goes with it.
+   * Removes the aliases that are in the way of reverted ones. {@link #dropBlockedReverts} has left
+   * only rivals that may be displaced. An entity that a login created for the rival goes with it.
    */
   private void displaceRivals() {
-    StayingAliases staying = findStaying();
+    RemainingAliases remainingAliases = findRemainingAliases();
     for (OwnedAlias old : aliasesToRevert.values()) {
-      for (OwnedAlias rival : staying.rivalsOf(old)) {
+      for (OwnedAlias rival : remainingAliases.rivalsOf(old)) {
         if (isUntouchedAutoCreatedEntity(rival.owner())) {
           draft.remove(rival.owner().id(), old.owner().id());
         } else {
@@ -337,16 +340,17 @@ final class AliasMerge {
   private void detachFromCurrentOwners() {
     for (OwnedAlias current : nowById.values()) {
       if (isRemovedOrReverted(current)) {
-        draft.change(current.owner().id(), owner -> owner.withoutAlias(current.id()));
+        draft.updateIfPresent(current.owner().id(), owner -> owner.withoutAlias(current.id()));
       }
       OwnedAlias old = aliasesToRevert.get(current.id());
       if (old != null) {
         // The alias returns to its original entity, so take that entity off the current owner's
         // list of merged entities. Otherwise the server would treat it as part of the current
         // owner.
-        List<String> merged = new ArrayList<>(current.owner().mergedIds());
-        if (merged.remove(old.owner().id())) {
-          draft.change(current.owner().id(), owner -> owner.withMergedIds(merged));
+        List<String> mergedEntityIds = new ArrayList<>(current.owner().mergedIds());
+        if (mergedEntityIds.remove(old.owner().id())) {
+          draft.updateIfPresent(
+              current.owner().id(), owner -> owner.withMergedIds(mergedEntityIds));
         }
       }
     }
@@ -356,16 +360,16 @@ final class AliasMerge {
     return idsToRemove.contains(current.id()) || aliasesToRevert.containsKey(current.id());
   }
 
-  private StayingAliases findStaying() {
+  private RemainingAliases findRemainingAliases() {
     Map<String, OwnedAlias> byLogin = new HashMap<>();
     Map<String, OwnedAlias> bySlot = new HashMap<>();
     for (OwnedAlias current : nowById.values()) {
       if (!isRemovedOrReverted(current) && !draft.isRemoved(current.owner().id())) {
         byLogin.put(current.loginKey(), current);
-        bySlot.put(current.slot(), current);
+        bySlot.put(current.ownerSlotKey(), current);
       }
     }
-    return new StayingAliases(byLogin, bySlot);
+    return new RemainingAliases(byLogin, bySlot);
   }
 
   /**
@@ -381,16 +385,16 @@ final class AliasMerge {
     if (isUntouchedAutoCreatedEntity(rival.owner())) {
       return true;
     }
-    boolean isAsIncidentAddedIt =
+    boolean isUneditedAddition =
         !beforeById.containsKey(rival.id()) && rival.isSame(afterById.get(rival.id()));
-    if (!draft.options.overwrites() || !isAsIncidentAddedIt) {
+    if (!draft.options.overwritesExisting() || !isUneditedAddition) {
       return false;
     }
     if (draft.before.get(owner).isPresent()) {
       return true;
     }
     // A new owner keeps its alias if a login created the owner, or if it was edited later.
-    return !Identity.hasGeneratedName(rival.owner().name())
+    return !Identity.isGeneratedName(rival.owner().name())
         && !IdentityMerge.isEditedLater(draft, owner);
   }
 
@@ -398,39 +402,42 @@ final class AliasMerge {
     return entity.isAutoCreatedByLogin()
         && draft.before.get(entity.id()).isEmpty()
         && !entity.isDisabled()
-        && entity.mfaMethods().isEmpty()
+        && entity.mfaMethodIds().isEmpty()
         && entity.aliases().size() == 1
         && draft.now.groupsReferencing(entity).isEmpty();
   }
 
-  private void reportMethodLeftOut(OwnedAlias owned) {
+  private void reportMethodLeftOut(OwnedAlias ownedAlias) {
     draft.reportUnreverted(
-        owned.owner().id(), MergeSkipReason.LINK_LEFT_OUT, List.of(methodPathOf(owned)));
+        ownedAlias.owner().id(), MergeSkipReason.LINK_LEFT_OUT, List.of(methodPathOf(ownedAlias)));
   }
 
-  private String methodPathOf(OwnedAlias owned) {
-    return methodOf(owned).map(found -> found.path().text()).orElse(owned.alias().accessor());
+  private String methodPathOf(OwnedAlias ownedAlias) {
+    return methodOf(ownedAlias)
+        .map(found -> found.path().text())
+        .orElse(ownedAlias.alias().accessor());
   }
 
-  private boolean isMethodExcluded(OwnedAlias owned) {
-    return methodOf(owned)
+  private boolean isMethodExcluded(OwnedAlias ownedAlias) {
+    return methodOf(ownedAlias)
         .filter(method -> selection.excludes(ItemRef.of(method.uuid(), method.path())))
         .isPresent();
   }
 
-  private boolean hasMethodAfterwards(OwnedAlias owned) {
-    return methodOf(owned)
+  private boolean hasMethodAfterwards(OwnedAlias ownedAlias) {
+    return methodOf(ownedAlias)
         .map(MountState::uuid)
         .filter(uuid -> recoveredMountUuids.contains(uuid) || states.now.mount(uuid).isPresent())
         .isPresent();
   }
 
-  private Optional<MountState> methodOf(OwnedAlias owned) {
-    return Optional.ofNullable(methodsByAccessor.get(owned.alias().accessor()));
+  private Optional<MountState> methodOf(OwnedAlias ownedAlias) {
+    return Optional.ofNullable(authMethodsByAccessor.get(ownedAlias.alias().accessor()));
   }
 
-  private boolean wants(OwnedAlias owned) {
-    return refsOf(owned).anyMatch(selection::wants) && refsOf(owned).noneMatch(selection::excludes);
+  private boolean wants(OwnedAlias ownedAlias) {
+    return refsOf(ownedAlias).anyMatch(selection::wants)
+        && refsOf(ownedAlias).noneMatch(selection::excludes);
   }
 
   /**
@@ -438,13 +445,15 @@ final class AliasMerge {
    * auth method is local, the alias itself. The {@code diff} command lists a local alias as an item
    * of its own.
    */
-  private Stream<ItemRef> refsOf(OwnedAlias owned) {
-    ItemRef owner = draft.refOf(owned.owner().id());
-    return owned.alias().isLocal() ? Stream.of(owner, refOfLocalAlias(owned)) : Stream.of(owner);
+  private Stream<ItemRef> refsOf(OwnedAlias ownedAlias) {
+    ItemRef owner = draft.refOf(ownedAlias.owner().id());
+    return ownedAlias.alias().isLocal()
+        ? Stream.of(owner, refOfLocalAlias(ownedAlias))
+        : Stream.of(owner);
   }
 
-  private ItemRef refOfLocalAlias(OwnedAlias owned) {
-    return ItemRef.of(owned.id(), draft.pathOf(owned.alias().path()));
+  private ItemRef refOfLocalAlias(OwnedAlias ownedAlias) {
+    return ItemRef.of(ownedAlias.id(), draft.pathOf(ownedAlias.alias().path()));
   }
 
   private static Map<String, OwnedAlias> aliasesIn(IdentityStore store) {

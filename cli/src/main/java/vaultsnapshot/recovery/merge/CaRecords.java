@@ -20,21 +20,22 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
  * each other.
  */
 public final class CaRecords {
-  private static final Pattern NAMES = Pattern.compile("config/(issuers|keys|(issuer|key)/.+)");
+  private static final Pattern CA_RECORD_KEY_PATTERN =
+      Pattern.compile("config/(issuers|keys|(issuer|key)/.+)");
 
-  private final Map<String, StoredItem> old;
-  private final Map<String, StoredItem> now;
+  private final Map<String, StoredItem> oldItems;
+  private final Map<String, StoredItem> laterItems;
 
   /**
    * Creates the rules for one pair of states. Both maps are keyed by item ID, and must include
    * every record that {@link #mustBeLoaded} selects.
    *
-   * @param old the items in the snapshot to recover from
-   * @param now the items in the later state that the snapshot is compared with
+   * @param oldItems the items in the snapshot to recover from
+   * @param laterItems the items in the later state that the snapshot is compared with
    */
-  public CaRecords(Map<String, StoredItem> old, Map<String, StoredItem> now) {
-    this.old = old;
-    this.now = now;
+  public CaRecords(Map<String, StoredItem> oldItems, Map<String, StoredItem> laterItems) {
+    this.oldItems = oldItems;
+    this.laterItems = laterItems;
   }
 
   /**
@@ -43,7 +44,7 @@ public final class CaRecords {
    */
   public static boolean mustBeLoaded(ParsedStorageKey parsedKey) {
     return (parsedKey.type().holdsKeyMaterial() || parsedKey.type().form().hasDefaults())
-        && NAMES.matcher(parsedKey.relativeKey()).matches();
+        && CA_RECORD_KEY_PATTERN.matcher(parsedKey.relativeKey()).matches();
   }
 
   public static boolean isIssuer(StoredItem item) {
@@ -81,31 +82,32 @@ public final class CaRecords {
    * key if that is missing, and the settings that made the issuer and its key the defaults, if the
    * engine now has no default.
    */
-  public List<StoredItem> neededBy(StoredItem issuer) {
+  public List<StoredItem> itemsNeededBy(StoredItem issuer) {
     if (!isIssuer(issuer)) {
       return List.of();
     }
     String prefix = issuer.parsedKey().mountStoragePrefix();
     String keyId = Json.text(issuer.fields(), "key_id").orElse("");
-    List<StoredItem> needed = new ArrayList<>();
-    StoredItem key = old.get(prefix + "config/key/" + keyId);
-    if (key != null && !now.containsKey(key.id())) {
-      needed.add(key);
+    List<StoredItem> neededItems = new ArrayList<>();
+    StoredItem key = oldItems.get(prefix + "config/key/" + keyId);
+    if (key != null && !laterItems.containsKey(key.id())) {
+      neededItems.add(key);
     }
-    addIfNoDefault(prefix + "config/issuers", Json.text(issuer.fields(), "id").orElse(""), needed);
-    addIfNoDefault(prefix + "config/keys", keyId, needed);
-    return needed;
+    addSettingsIfDefaultLost(
+        prefix + "config/issuers", Json.text(issuer.fields(), "id").orElse(""), neededItems);
+    addSettingsIfDefaultLost(prefix + "config/keys", keyId, neededItems);
+    return neededItems;
   }
 
-  private void addIfNoDefault(String settings, String id, List<StoredItem> needed) {
+  private void addSettingsIfDefaultLost(String settings, String id, List<StoredItem> neededItems) {
     if (!id.isEmpty()
-        && defaultIn(old, settings).equals(id)
-        && defaultIn(now, settings).isEmpty()) {
-      needed.add(old.get(settings));
+        && defaultIdIn(oldItems, settings).equals(id)
+        && defaultIdIn(laterItems, settings).isEmpty()) {
+      neededItems.add(oldItems.get(settings));
     }
   }
 
-  private static String defaultIn(Map<String, StoredItem> items, String settings) {
+  private static String defaultIdIn(Map<String, StoredItem> items, String settings) {
     StoredItem item = items.get(settings);
     return item == null ? "" : Json.text(item.fields(), "default").orElse("");
   }
@@ -114,7 +116,7 @@ public final class CaRecords {
    * Returns the storage key of the default issuer or key, if the item is {@code config/issuers} or
    * {@code config/keys}.
    */
-  public static Optional<String> defaultOf(StoredItem settings) {
+  public static Optional<String> storageKeyOfDefault(StoredItem settings) {
     if (!settings.parsedKey().relativeKey().matches("config/(issuers|keys)")) {
       return Optional.empty();
     }
@@ -140,12 +142,12 @@ public final class CaRecords {
   public List<RecordChange> chainRepairsFor(StoredItem issuer, String path, String engineId)
       throws IOException {
     List<RecordChange> changes = new ArrayList<>();
-    if (!isIssuer(issuer) || now.containsKey(issuer.id())) {
+    if (!isIssuer(issuer) || laterItems.containsKey(issuer.id())) {
       return changes;
     }
     String certificate = Json.text(issuer.fields(), "certificate").orElse("");
-    for (StoredItem other : old.values()) {
-      StoredItem current = now.get(other.id());
+    for (StoredItem other : oldItems.values()) {
+      StoredItem current = laterItems.get(other.id());
       if (current != null
           && isIssuer(other)
           && other.parsedKey().mountStoragePrefix().equals(issuer.parsedKey().mountStoragePrefix())

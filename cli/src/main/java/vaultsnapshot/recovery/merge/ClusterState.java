@@ -32,9 +32,9 @@ public record ClusterState(
     Map<String, IdentityStore> identities,
     Map<String, FullPath> quotaPaths) {
 
-  public ClusterState withSecrets(Map<String, SecretState> others) {
+  public ClusterState withSecrets(Map<String, SecretState> newSecrets) {
     return new ClusterState(
-        mounts, namespaces, items, specialItems, others, identities, quotaPaths);
+        mounts, namespaces, items, specialItems, newSecrets, identities, quotaPaths);
   }
 
   /**

@@ -15,51 +15,54 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
    * so other signing keys are a loss. It does rotate a static role, whose old password no longer
    * works.
    */
-  List<String> lostIn(StoredItem old, StoredItem later) {
+  List<String> credentialsLostIn(StoredItem old, StoredItem later) {
     return mode.revertsEarlierRun()
             && isOidcKey(old)
-            && differ(old.fieldRules().credentials(), old, later)
+            && differ(old.fieldRules().credentialFields(), old, later)
         ? List.of("keys")
         : old.credentialsLostIn(later);
   }
 
   /** Returns the names of the credentials that the incident removed, and that are still missing. */
-  List<String> stillLostIn(StoredItem old, StoredItem to, StoredItem now) {
-    return lostIn(old, now).stream().filter(lostIn(old, to)::contains).toList();
+  List<String> credentialsStillLostIn(StoredItem old, StoredItem after, StoredItem now) {
+    return credentialsLostIn(old, now).stream()
+        .filter(credentialsLostIn(old, after)::contains)
+        .toList();
   }
 
   /** Returns whether reverting an edit also reverts the item's credentials. */
-  boolean revertsCredentialsWithEdit(ItemRef item, StoredItem old, StoredItem to, StoredItem now) {
-    boolean touchedAccount =
+  boolean revertsCredentialsWithEdit(
+      ItemRef item, StoredItem old, StoredItem after, StoredItem now) {
+    boolean wasAccountEdited =
         old.fieldRules().accounts().stream()
-            .anyMatch(account -> differ(account.fieldsBoundToPassword(), old, to));
-    return revertsCredentials(item, withoutDestroyedAdditions(old, to, now), now)
-        && (touchedAccount || !lostIn(old, to).isEmpty());
+            .anyMatch(account -> differ(account.fieldsBoundToPassword(), old, after));
+    return revertsCredentials(item, withoutRedestroyedSecretIds(old, after, now), now)
+        && (wasAccountEdited || !credentialsLostIn(old, after).isEmpty());
   }
 
   /** Destroying the secret IDs that a run revived is part of its revert, and not later work. */
-  private static StoredItem withoutDestroyedAdditions(
-      StoredItem old, StoredItem to, StoredItem now) {
-    Set<String> destroyed = new HashSet<>(to.secretIdKeys(_ -> true));
-    destroyed.removeAll(old.records().keySet());
-    destroyed.removeAll(now.records().keySet());
-    return to.withoutSecretIds(destroyed);
+  private static StoredItem withoutRedestroyedSecretIds(
+      StoredItem old, StoredItem after, StoredItem now) {
+    Set<String> destroyedSecretIdKeys = new HashSet<>(after.secretIdKeys(_ -> true));
+    destroyedSecretIdKeys.removeAll(old.records().keySet());
+    destroyedSecretIdKeys.removeAll(now.records().keySet());
+    return after.withoutSecretIds(destroyedSecretIdKeys);
   }
 
   /** Returns whether an item gets its old credentials instead of its current ones. */
-  boolean revertsCredentials(ItemRef item, StoredItem to, StoredItem now) {
+  boolean revertsCredentials(ItemRef item, StoredItem after, StoredItem now) {
     return selection.wantsOldCredentials(item)
-        && mode.mayReplaceCredentials(wouldLoseNewer(to, now));
+        && mode.mayReplaceCredentials(wouldLoseNewerCredentials(after, now));
   }
 
   /** Returns whether an item may replace its successor, and so the successor's credentials. */
-  boolean replacesSuccessor(ItemRef item, StoredItem old, StoredItem successor, StoredItem now) {
-    if (!mode.revertsEarlierRun() || lostIn(old, now).isEmpty()) {
+  boolean mayReplaceSuccessor(ItemRef item, StoredItem old, StoredItem successor, StoredItem now) {
+    if (!mode.revertsEarlierRun() || credentialsLostIn(old, now).isEmpty()) {
       return true;
     }
     // The printed command has no --old-credentials for a key that the run only renamed.
     return old.parsedKey().type().holdsKeyMaterial()
-        ? mode.mayReplaceCredentials(/* wouldLoseNewer= */ false)
+        ? mode.mayReplaceCredentials(/* wouldLoseNewerCredentials= */ false)
         : revertsCredentials(item, successor, now);
   }
 
@@ -67,15 +70,15 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
    * Returns whether a user or role still has a password or ID that the run may have written.
    * Vault's own account, such as an LDAP bind password, lets nobody log in.
    */
-  boolean keepsCredentialOfRevertedRun(StoredItem old, StoredItem to, StoredItem now) {
-    Set<String> fields = new HashSet<>(old.fieldRules().credentials());
+  boolean keepsCredentialOfRevertedRun(StoredItem old, StoredItem after, StoredItem now) {
+    Set<String> fields = new HashSet<>(old.fieldRules().credentialFields());
     old.fieldRules()
         .accounts()
         .forEach(account -> account.passwordFields().forEach(fields::remove));
-    return old.parsedKey().isOfAuthMethod()
+    return old.parsedKey().belongsToAuthMethod()
         && fields.stream()
             .map(List::of)
-            .anyMatch(field -> differ(field, old, to) && !differ(field, to, now));
+            .anyMatch(field -> differ(field, old, after) && !differ(field, after, now));
   }
 
   MergeSkipReason reasonForKeeping(StoredItem item) {
@@ -88,13 +91,16 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
   }
 
   /** A key, such as a transit key, is never lost, because the plan renames it. */
-  private static boolean wouldLoseNewer(StoredItem to, StoredItem now) {
-    Set<String> fields = new HashSet<>(to.fieldRules().credentials());
-    to.fieldRules().accounts().forEach(account -> fields.addAll(account.fieldsBoundToPassword()));
-    return !to.parsedKey().type().holdsKeyMaterial()
-        && (differ(fields, to, now)
-            || !to.credentialsLostIn(now).isEmpty()
-            || !to.secretIdKeys(_ -> true).containsAll(now.secretIdKeys(_ -> true)));
+  private static boolean wouldLoseNewerCredentials(StoredItem after, StoredItem now) {
+    Set<String> fields = new HashSet<>(after.fieldRules().credentialFields());
+    after
+        .fieldRules()
+        .accounts()
+        .forEach(account -> fields.addAll(account.fieldsBoundToPassword()));
+    return !after.parsedKey().type().holdsKeyMaterial()
+        && (differ(fields, after, now)
+            || !after.credentialsLostIn(now).isEmpty()
+            || !after.secretIdKeys(_ -> true).containsAll(now.secretIdKeys(_ -> true)));
   }
 
   private static boolean differ(Collection<String> fields, StoredItem one, StoredItem other) {

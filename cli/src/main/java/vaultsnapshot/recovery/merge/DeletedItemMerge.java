@@ -16,26 +16,26 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 final class DeletedItemMerge {
   private final ThreeStates states;
   private final UndoSelection selection;
-  private final CredentialRules credentials;
-  private final Successors successorsAfterIncident;
-  private final Successors successorsNow;
+  private final CredentialRules credentialRules;
+  private final SuccessorFinder successorsAfterIncident;
+  private final SuccessorFinder successorsNow;
 
   DeletedItemMerge(ThreeStates states, UndoSelection selection) {
     this.states = states;
     this.selection = selection;
-    this.credentials = new CredentialRules(states.mode, selection);
-    this.successorsAfterIncident = new Successors(states.before.items(), states.after.items());
-    this.successorsNow = new Successors(states.before.items(), states.now.items());
+    this.credentialRules = new CredentialRules(states.mode, selection);
+    this.successorsAfterIncident = new SuccessorFinder(states.before.items(), states.after.items());
+    this.successorsNow = new SuccessorFinder(states.before.items(), states.now.items());
   }
 
   MergeResult merge(ItemRef item, NamespacedMount mount, StoredItem old) {
-    Optional<StoredItem> successor = successorsAfterIncident.inPlaceOf(old);
-    Optional<StoredItem> now = successorsNow.inPlaceOf(old);
+    Optional<StoredItem> successor = successorsAfterIncident.findSelfOrSuccessor(old);
+    Optional<StoredItem> now = successorsNow.findSelfOrSuccessor(old);
     if (now.isEmpty()) {
       // If somebody has deleted the successor too, the item is no longer wanted.
       return successor.isPresent()
           ? MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER)
-          : writeWholeItem(item, mount, now, old);
+          : wholeItemWrite(item, mount, now, old);
     }
     if (old.isSameItemAs(now.get())) {
       return mergeWithReappearedItem(item, mount, old, now.get());
@@ -56,10 +56,10 @@ final class DeletedItemMerge {
     if (CaRecords.haveSameMaterial(old, now) && CaRecords.isRevokedSince(old, now)) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.REVOKED);
     }
-    if (!credentials.replacesSuccessor(item, old, successor, now)) {
+    if (!credentialRules.mayReplaceSuccessor(item, old, successor, now)) {
       return keepSuccessor(item, old, now);
     }
-    return writeWholeItem(item, mount, Optional.of(now), old);
+    return wholeItemWrite(item, mount, Optional.of(now), old);
   }
 
   /**
@@ -67,18 +67,18 @@ final class DeletedItemMerge {
    * credentials.
    */
   private MergeResult keepSuccessor(ItemRef item, StoredItem old, StoredItem now) {
-    List<String> settings =
+    List<String> differingSettings =
         new ArrayList<>(old.fieldRules().differingFields(old.fields(), now.fields()));
-    settings.removeAll(old.fieldRules().credentials());
+    differingSettings.removeAll(old.fieldRules().credentialFields());
     return MergeResult.NOTHING
         .withUnrevertedIfAny(
-            item, MergeSkipReason.BOUND_TO_PASSWORD, MergeResult.apiNames(settings))
+            item, MergeSkipReason.BOUND_TO_PASSWORD, MergeResult.planNames(differingSettings))
         .withUnrevertedIfAny(
             item,
-            credentials.reasonForKeeping(old),
+            credentialRules.reasonForKeeping(old),
             old.parsedKey().type().holdsKeyMaterial()
                 ? List.of("key material")
-                : credentials.lostIn(old, now));
+                : credentialRules.credentialsLostIn(old, now));
   }
 
   /**
@@ -94,17 +94,18 @@ final class DeletedItemMerge {
     if (!isSameExceptCredentials(old, now)) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);
     }
-    List<String> lost = credentials.lostIn(old, now);
+    List<String> lostCredentials = credentialRules.credentialsLostIn(old, now);
     boolean mayRevertCredentials =
         selection.wantsOldCredentials(item)
-            && states.mode.mayReplaceCredentials(/* wouldLoseNewer= */ true);
-    if (mayRevertCredentials && !lost.isEmpty()) {
-      return writeWholeItem(item, mount, Optional.of(now), old);
+            && states.mode.mayReplaceCredentials(/* wouldLoseNewerCredentials= */ true);
+    if (mayRevertCredentials && !lostCredentials.isEmpty()) {
+      return wholeItemWrite(item, mount, Optional.of(now), old);
     }
-    return MergeResult.NOTHING.withUnrevertedIfAny(item, credentials.reasonForKeeping(old), lost);
+    return MergeResult.NOTHING.withUnrevertedIfAny(
+        item, credentialRules.reasonForKeeping(old), lostCredentials);
   }
 
-  private static MergeResult writeWholeItem(
+  private static MergeResult wholeItemWrite(
       ItemRef item, NamespacedMount mount, Optional<StoredItem> now, StoredItem old) {
     return MergeResult.ofWrite(
         new WantedWrite.Item(item, mount, now, Optional.of(old), /* revertsCredentials= */ true));

@@ -24,27 +24,28 @@ public final class DenyingPolicies {
   }
 
   /** Judges the policies as they will be after these writes, so that a repeated merge agrees. */
-  static DenyingPolicies afterWrites(MergeResult writes, ClusterState now) {
+  static DenyingPolicies afterWrites(MergeResult mergeResult, ClusterState now) {
     Map<String, StoredItem> items = new HashMap<>(now.items());
-    for (WantedWrite write : writes.wantedWrites()) {
+    for (WantedWrite write : mergeResult.wantedWrites()) {
       if (write instanceof WantedWrite.Item item) {
         item.wanted().ifPresent(wanted -> items.put(wanted.id(), wanted));
       }
     }
     return new DenyingPolicies(
         items.values().stream()
-            .filter(item -> PolicyText.of(item.fields()).denies())
+            .filter(item -> PolicyText.of(item.fields()).hasDeny())
             .map(item -> new FullPath(item.path()))
             .collect(Collectors.toSet()));
   }
 
   /** Returns those of these policies that have a {@code deny} rule in a snapshot's namespace. */
-  public static Set<PolicyName> among(Set<PolicyName> names, Namespace namespace)
+  public static Set<PolicyName> namesAmong(Set<PolicyName> names, Namespace namespace)
       throws IOException {
-    Map<String, JsonObject> stored = names.isEmpty() ? Map.of() : namespace.readPolicies(names);
+    Map<String, JsonObject> storedPolicies =
+        names.isEmpty() ? Map.of() : namespace.readPolicies(names);
     return PolicyName.allOf(
-        stored.entrySet().stream()
-            .filter(policy -> PolicyText.of(policy.getValue()).denies())
+        storedPolicies.entrySet().stream()
+            .filter(policy -> PolicyText.of(policy.getValue()).hasDeny())
             .map(Map.Entry::getKey)
             .toList());
   }

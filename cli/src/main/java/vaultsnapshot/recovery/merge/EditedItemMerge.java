@@ -17,19 +17,19 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
 /**
  * Merges a role, user, key or the like that the incident has edited. Throughout, {@code old} is the
- * item before the incident, {@code to} the item right after it, and {@code now} the current one.
+ * item before the incident, {@code after} the item right after it, and {@code now} the current one.
  */
 final class EditedItemMerge {
   private final ThreeStates states;
   private final UndoSelection selection;
-  private final CredentialRules credentials;
-  private final DenyingPolicies denialsNow;
+  private final CredentialRules credentialRules;
+  private final DenyingPolicies denyingPoliciesNow;
 
   EditedItemMerge(ThreeStates states, UndoSelection selection) {
     this.states = states;
     this.selection = selection;
-    this.credentials = new CredentialRules(states.mode, selection);
-    this.denialsNow =
+    this.credentialRules = new CredentialRules(states.mode, selection);
+    this.denyingPoliciesNow =
         states.mode.revertsEarlierRun()
             ? DenyingPolicies.afterWrites(MergeResult.NOTHING, states.now)
             : DenyingPolicies.NONE;
@@ -38,71 +38,79 @@ final class EditedItemMerge {
   /**
    * Returns whether the incident changed the item's settings, or removed any of its credentials.
    */
-  boolean hasChangeToRevert(StoredItem old, StoredItem to) {
-    return !isSameExceptCredentials(old, to) || !credentials.lostIn(old, to).isEmpty();
+  boolean hasChangeToRevert(StoredItem old, StoredItem after) {
+    return !isSameExceptCredentials(old, after)
+        || !credentialRules.credentialsLostIn(old, after).isEmpty();
   }
 
-  MergeResult merge(ItemRef item, NamespacedMount mount, StoredItem old, StoredItem to) {
+  MergeResult merge(ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after) {
     return old.parsedKey().isTransitKey()
-        ? revertEditOfKey(item, mount, old, to)
-        : revertEdit(item, mount, withoutLaterLosses(old, to), to);
+        ? revertEditOfTransitKey(item, mount, old, after)
+        : revertEdit(item, mount, withoutSecretIdsLostLater(old, after), after);
   }
 
   /**
    * Returns the item from before the incident without the AppRole secret IDs that disappeared after
    * the incident. They aren't recovered, because they were revoked on purpose or used up.
    */
-  private StoredItem withoutLaterLosses(StoredItem old, StoredItem to) {
-    Set<String> lost = new HashSet<>(to.secretIdKeys(_ -> true));
-    states.now.item(old.id()).ifPresent(now -> lost.removeAll(now.records().keySet()));
-    return old.withoutSecretIds(lost);
+  private StoredItem withoutSecretIdsLostLater(StoredItem old, StoredItem after) {
+    Set<String> lostCredentials = new HashSet<>(after.secretIdKeys(_ -> true));
+    states.now.item(old.id()).ifPresent(now -> lostCredentials.removeAll(now.records().keySet()));
+    return old.withoutSecretIds(lostCredentials);
   }
 
   /**
    * Merges a transit key that the incident has edited. Trimmed versions aren't added back, because
    * nothing proves that they belong to the current key.
    */
-  private MergeResult revertEditOfKey(
-      ItemRef item, NamespacedMount mount, StoredItem old, StoredItem to) {
+  private MergeResult revertEditOfTransitKey(
+      ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after) {
     long oldestStoredVersion =
         states
             .now
             .item(old.id())
             .filter(old::isSameItemAs)
-            .map(TransitVersions::oldestStored)
+            .map(TransitVersions::oldestStoredVersion)
             .orElse(1L);
     boolean isWholeKeyWanted =
-        selection.wantsOldCredentials(item) && !credentials.lostIn(old, to).isEmpty();
+        selection.wantsOldCredentials(item)
+            && !credentialRules.credentialsLostIn(old, after).isEmpty();
     if (isWholeKeyWanted) {
-      return revertEdit(item, mount, old, to);
+      return revertEdit(item, mount, old, after);
     }
-    if (TransitVersions.hasLostAny(old, to, oldestStoredVersion)) {
+    if (TransitVersions.hasLostAny(old, after, oldestStoredVersion)) {
       return withoutKeptCredentialsNotes(
-              revertEdit(item, mount, TransitVersions.usableFrom(oldestStoredVersion, old), to))
+              revertEdit(
+                  item,
+                  mount,
+                  TransitVersions.withMinVersionsAtLeast(oldestStoredVersion, old),
+                  after))
           .withUnrevertedIfAny(
               item, MergeSkipReason.TRIMMED, List.of(Long.toString(oldestStoredVersion)));
     }
     // Raising min_decryption_version takes versions out of the key's storage record, but lowering
     // it puts them back. So they aren't lost, and only a manual rotation is reported as kept
     // credentials.
-    MergeResult merge = revertEdit(item, mount, old, to);
-    return TransitVersions.wasRotatedByHand(old, to) ? merge : withoutKeptCredentialsNotes(merge);
+    MergeResult mergeResult = revertEdit(item, mount, old, after);
+    return TransitVersions.wasRotatedByHand(old, after)
+        ? mergeResult
+        : withoutKeptCredentialsNotes(mergeResult);
   }
 
-  private static MergeResult withoutKeptCredentialsNotes(MergeResult merge) {
+  private static MergeResult withoutKeptCredentialsNotes(MergeResult mergeResult) {
     return new MergeResult(
-        merge.wantedWrites(),
-        merge.unreverted().stream()
+        mergeResult.wantedWrites(),
+        mergeResult.unrevertedChanges().stream()
             .filter(each -> each.reason() != MergeSkipReason.KEPT_CREDENTIALS)
             .toList());
   }
 
   /** Merges an item that the incident has edited, unless it is gone, unknown or revoked. */
   private MergeResult revertEdit(
-      ItemRef item, NamespacedMount mount, StoredItem old, StoredItem to) {
+      ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after) {
     Optional<StoredItem> now = states.now.item(old.id());
     if (now.filter(old::isSameItemAs).isEmpty()) {
-      return isSameExceptCredentials(old, to)
+      return isSameExceptCredentials(old, after)
           ? MergeResult.NOTHING
           : MergeResult.ofUnreverted(
               item, now.isEmpty() ? MergeSkipReason.DELETED_LATER : MergeSkipReason.CREATED_AGAIN);
@@ -112,25 +120,25 @@ final class EditedItemMerge {
         && !isSameExceptCredentials(old, now.get())) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.UNKNOWN_RECORD);
     }
-    if (CaRecords.isRevokedSince(old, to)) {
+    if (CaRecords.isRevokedSince(old, after)) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.REVOKED);
     }
-    return mergeEdit(item, mount, old, to, now.get());
+    return mergeFieldsAndCredentials(item, mount, old, after, now.get());
   }
 
   /**
    * Merges an edited item's fields, refuses a result that would reopen access, and writes it with
    * the old or the current credentials.
    */
-  private MergeResult mergeEdit(
-      ItemRef item, NamespacedMount mount, StoredItem old, StoredItem to, StoredItem now) {
-    boolean oldCredentials = credentials.revertsCredentialsWithEdit(item, old, to, now);
+  private MergeResult mergeFieldsAndCredentials(
+      ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after, StoredItem now) {
+    boolean revertsCredentials = credentialRules.revertsCredentialsWithEdit(item, old, after, now);
     FieldMerge.Result merged =
-        old.parsedKey().isOfAuthMethod()
-            ? FieldMerge.ofAuthItem(
-                old.fieldRules(), old.fields(), to.fields(), now.fields(), oldCredentials)
-            : FieldMerge.of(
-                old.fieldRules(), old.fields(), to.fields(), now.fields(), oldCredentials);
+        old.parsedKey().belongsToAuthMethod()
+            ? FieldMerge.mergeAuthItem(
+                old.fieldRules(), old.fields(), after.fields(), now.fields(), revertsCredentials)
+            : FieldMerge.merge(
+                old.fieldRules(), old.fields(), after.fields(), now.fields(), revertsCredentials);
 
     if (old.parsedKey().isRevocationList()
         && !serialsIn(merged.fields()).containsAll(serialsIn(now.fields()))) {
@@ -140,12 +148,12 @@ final class EditedItemMerge {
     // not give their holders more access than they have now. The item's other settings stay too,
     // because they say who may log in with these policies.
     if (states.mode.revertsEarlierRun() && mayGrantMore(mount, now.fields(), merged.fields())) {
-      List<String> revived = now.secretIdsRevivedSince(old);
-      if (!revived.isEmpty()) {
+      List<String> revivedSecretIds = now.accessorsRevivedSince(old);
+      if (!revivedSecretIds.isEmpty()) {
         return MergeResult.NOTHING.withUnrevertedIfAny(
-            item, MergeSkipReason.BOUND_TO_REVIVED_SECRET_IDS, revived);
+            item, MergeSkipReason.BOUND_TO_REVIVED_SECRET_IDS, revivedSecretIds);
       }
-      if (!oldCredentials && credentials.keepsCredentialOfRevertedRun(old, to, now)) {
+      if (!revertsCredentials && credentialRules.keepsCredentialOfRevertedRun(old, after, now)) {
         return MergeResult.ofUnreverted(item, MergeSkipReason.BOUND_TO_RUN_CREDENTIALS);
       }
     }
@@ -157,26 +165,27 @@ final class EditedItemMerge {
                 mount,
                 Optional.of(now),
                 Optional.of(withFields(old, merged.fields())),
-                oldCredentials);
-    List<String> lost = credentials.stillLostIn(old, to, now);
-    boolean recoversCredentials = oldCredentials && !lost.isEmpty();
-    if (recoversCredentials && old.parsedKey().type().holdsKeyMaterial()) {
+                revertsCredentials);
+    List<String> lostCredentials = credentialRules.credentialsStillLostIn(old, after, now);
+    boolean recoversLostCredentials = revertsCredentials && !lostCredentials.isEmpty();
+    if (recoversLostCredentials && old.parsedKey().type().holdsKeyMaterial()) {
       // Revert the whole key instead of merging its fields, because its current settings can refer
       // to versions that the old key lacks.
       return MergeResult.ofWrite(
           new WantedWrite.Item(
               item, mount, Optional.of(now), Optional.of(old), /* revertsCredentials= */ true));
     }
-    if (recoversCredentials) {
+    if (recoversLostCredentials) {
       // Secret IDs have storage records of their own, so recovering them needs a write even if none
       // of the role's fields changes.
       return MergeResult.ofFields(item, merged.withForcedWrite(), write);
     }
-    List<String> written =
-        MergeResult.apiNames(old.fieldRules().differingFields(merged.fields(), now.fields()));
-    List<String> unreverted = lost.stream().filter(name -> !written.contains(name)).toList();
+    List<String> writtenFields =
+        MergeResult.planNames(old.fieldRules().differingFields(merged.fields(), now.fields()));
+    List<String> unrevertedCredentials =
+        lostCredentials.stream().filter(name -> !writtenFields.contains(name)).toList();
     return MergeResult.ofFields(item, merged, write)
-        .withUnrevertedIfAny(item, credentials.reasonForKeeping(old), unreverted);
+        .withUnrevertedIfAny(item, credentialRules.reasonForKeeping(old), unrevertedCredentials);
   }
 
   private static Set<String> serialsIn(JsonObject revocationList) {
@@ -185,12 +194,12 @@ final class EditedItemMerge {
 
   /** Returns whether a login gains a policy, or loses one that denies something. */
   private boolean mayGrantMore(NamespacedMount mount, JsonObject now, JsonObject merged) {
-    Set<String> current = FieldMerge.policiesIn(now);
-    Set<String> wanted = FieldMerge.policiesIn(merged);
-    return !current.containsAll(wanted)
-        || current.stream()
-            .filter(policy -> !wanted.contains(policy))
-            .anyMatch(policy -> denialsNow.contains(mount, new PolicyName(policy)));
+    Set<String> currentPolicies = FieldMerge.policiesIn(now);
+    Set<String> wantedPolicies = FieldMerge.policiesIn(merged);
+    return !currentPolicies.containsAll(wantedPolicies)
+        || currentPolicies.stream()
+            .filter(policy -> !wantedPolicies.contains(policy))
+            .anyMatch(policy -> denyingPoliciesNow.contains(mount, new PolicyName(policy)));
   }
 
   /**

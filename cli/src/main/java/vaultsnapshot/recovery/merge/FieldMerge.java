@@ -36,17 +36,17 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
  */
 public final class FieldMerge {
   /** The name of the synthetic field that holds the hash of a KV secret's data. */
-  static final String VALUE = "value";
+  static final String VALUE_FIELD = "value";
 
-  private static final Pattern INDEPENDENT_FIELDS =
+  private static final Pattern INDEPENDENT_FIELD_PATTERN =
       Pattern.compile(
-          "(.*[._])?(ttl|ttl_duration)|(Max)?TTL|description|(custom_)?metadata|" + VALUE);
+          "(.*[._])?(ttl|ttl_duration)|(Max)?TTL|description|(custom_)?metadata|" + VALUE_FIELD);
 
   /** The fields with lists of policies, whose elements are merged one by one. */
-  private static final Set<String> POLICIES = Set.of("token_policies", "policies", "Policies");
+  private static final Set<String> POLICY_FIELDS = Set.of("token_policies", "policies", "Policies");
 
   /** Maps each TTL field to its max TTL field. The server rejects a TTL above the maximum. */
-  private static final Map<String, String> MAXIMUMS =
+  private static final Map<String, String> MAX_TTL_FIELDS =
       Map.of(
           "token_ttl", "token_max_ttl",
           "ttl", "max_ttl",
@@ -58,15 +58,15 @@ public final class FieldMerge {
    * Maps the current names of token settings to their deprecated names. Auth methods store both
    * fields, and use the deprecated one if the current one is empty.
    */
-  private static final Map<String, List<String>> FORMER_NAMES =
+  private static final Map<String, List<String>> DEPRECATED_NAMES =
       Map.of(
           "token_policies", List.of("policies", "Policies"),
           "token_ttl", List.of("ttl", "TTL"),
           "token_max_ttl", List.of("max_ttl", "MaxTTL"));
 
   private final FieldRules rules;
-  private final JsonObject from;
-  private final JsonObject to;
+  private final JsonObject before;
+  private final JsonObject after;
   private final JsonObject now;
   private final JsonObject merged;
 
@@ -77,9 +77,9 @@ public final class FieldMerge {
   private String vaultPoliciesField = "token_policies";
 
   private final Set<String> conflicts = new TreeSet<>();
-  private final Set<String> editedBeside = new TreeSet<>();
-  private final Set<String> boundToPassword = new TreeSet<>();
-  private final Set<String> boundToSettings = new TreeSet<>();
+  private final Set<String> laterEditsInSameUnit = new TreeSet<>();
+  private final Set<String> fieldsBoundToPassword = new TreeSet<>();
+  private final Set<String> settingsBlockingPolicies = new TreeSet<>();
 
   /**
    * The result of merging an item's fields.
@@ -91,25 +91,30 @@ public final class FieldMerge {
    *     later edit
    * @param laterEditsInSameUnit the other fields that were edited later, and are merged as one unit
    *     with the conflicting ones
-   * @param boundToPassword the fields, such as a username or URL, that aren't reverted because
-   *     their password has changed
-   * @param boundToSettings the unreverted settings that keep a user's or role's policies from being
-   *     reverted
+   * @param fieldsBoundToPassword the fields, such as a username or URL, that aren't reverted
+   *     because their password has changed
+   * @param settingsBlockingPolicies the unreverted settings that keep a user's or role's policies
+   *     from being reverted
    */
   public record Result(
       JsonObject fields,
       boolean needsWrite,
       List<String> conflicts,
       List<String> laterEditsInSameUnit,
-      List<String> boundToPassword,
-      List<String> boundToSettings) {
+      List<String> fieldsBoundToPassword,
+      List<String> settingsBlockingPolicies) {
     /**
      * Returns this result marked as needing a write even if no field changes, for example because
      * the item's secret IDs must be recovered.
      */
     Result withForcedWrite() {
       return new Result(
-          fields, true, conflicts, laterEditsInSameUnit, boundToPassword, boundToSettings);
+          fields,
+          true,
+          conflicts,
+          laterEditsInSameUnit,
+          fieldsBoundToPassword,
+          settingsBlockingPolicies);
     }
 
     /** Returns a fixed text, to keep the fields' values out of logs and error messages. */
@@ -119,50 +124,60 @@ public final class FieldMerge {
     }
   }
 
-  private FieldMerge(FieldRules rules, JsonObject from, JsonObject to, JsonObject now) {
+  private FieldMerge(FieldRules rules, JsonObject before, JsonObject after, JsonObject now) {
     this.rules = rules;
     // A record from before Vault 1.2 has only the deprecated field names until it is written again.
     // So if any state has the current names, convert all three states to them.
-    boolean hasTwoNames = Stream.of(from, to, now).anyMatch(state -> state.has("token_policies"));
-    this.from = hasTwoNames ? withCurrentNames(from) : from.deepCopy();
-    this.to = hasTwoNames ? withCurrentNames(to) : to.deepCopy();
-    this.now = hasTwoNames ? withCurrentNames(now) : now.deepCopy();
+    boolean usesCurrentNames =
+        Stream.of(before, after, now).anyMatch(state -> state.has("token_policies"));
+    this.before = usesCurrentNames ? withCurrentNames(before) : before.deepCopy();
+    this.after = usesCurrentNames ? withCurrentNames(after) : after.deepCopy();
+    this.now = usesCurrentNames ? withCurrentNames(now) : now.deepCopy();
     this.merged = this.now.deepCopy();
   }
 
   /**
    * Merges three states of an item's fields: before the incident, after it, and now.
    *
-   * @param oldCredentials whether to revert the item's passwords and keys too, along with the
+   * @param revertsCredentials whether to revert the item's passwords and keys too, along with the
    *     fields that are tied to them, such as a username or URL
    */
-  public static Result of(
-      FieldRules rules, JsonObject from, JsonObject to, JsonObject now, boolean oldCredentials) {
-    return new FieldMerge(rules, from, to, now).run(oldCredentials).result(from, now);
+  public static Result merge(
+      FieldRules rules,
+      JsonObject before,
+      JsonObject after,
+      JsonObject now,
+      boolean revertsCredentials) {
+    return new FieldMerge(rules, before, after, now).run(revertsCredentials).result(before, now);
   }
 
   /** Merges three states of the settings of an entity or group. */
-  static Result ofIdentity(FieldRules rules, JsonObject from, JsonObject to, JsonObject now) {
-    FieldMerge merge = new FieldMerge(rules, from, to, now);
-    merge.vaultPoliciesField = "policies";
-    return merge.run(false).result(from, now);
+  static Result mergeIdentity(
+      FieldRules rules, JsonObject before, JsonObject after, JsonObject now) {
+    FieldMerge fieldMerge = new FieldMerge(rules, before, after, now);
+    fieldMerge.vaultPoliciesField = "policies";
+    return fieldMerge.run(false).result(before, now);
   }
 
   /**
    * Merges three states of the fields of a user, a role or an auth method's configuration. Unlike
-   * {@link #of}, it reverts the item's policies only if it can also revert the settings that say
+   * {@link #merge}, it reverts the item's policies only if it can also revert the settings that say
    * who may log in.
    */
-  static Result ofAuthItem(
-      FieldRules rules, JsonObject from, JsonObject to, JsonObject now, boolean oldCredentials) {
-    FieldMerge merge = new FieldMerge(rules, from, to, now).run(oldCredentials);
-    merge.keepPoliciesWithSettings();
-    return merge.result(from, now);
+  static Result mergeAuthItem(
+      FieldRules rules,
+      JsonObject before,
+      JsonObject after,
+      JsonObject now,
+      boolean revertsCredentials) {
+    FieldMerge fieldMerge = new FieldMerge(rules, before, after, now).run(revertsCredentials);
+    fieldMerge.keepPoliciesIfSettingsKept();
+    return fieldMerge.result(before, now);
   }
 
-  private FieldMerge run(boolean oldCredentials) {
-    mergeSettings(mergeCredentials(oldCredentials));
-    keepLifetimesValid();
+  private FieldMerge run(boolean revertsCredentials) {
+    mergeSettings(mergeCredentials(revertsCredentials));
+    keepTtlsWithinMax();
     return this;
   }
 
@@ -170,61 +185,63 @@ public final class FieldMerge {
    * Merges the credentials and the fields that are tied to them, such as a username or URL. Returns
    * the names of the fields that this has settled.
    */
-  private Set<String> mergeCredentials(boolean oldCredentials) {
-    Set<String> settled = new HashSet<>(rules.credentials());
-    Set<String> goingBack = new HashSet<>(oldCredentials ? rules.credentials() : Set.of());
-    List<String> erased = new ArrayList<>(rules.erasedPasswords(from, to));
-    erased.retainAll(rules.erasedPasswords(from, now));
+  private Set<String> mergeCredentials(boolean revertsCredentials) {
+    Set<String> settledFields = new HashSet<>(rules.credentialFields());
+    Set<String> fieldsToRevert =
+        new HashSet<>(revertsCredentials ? rules.credentialFields() : Set.of());
+    List<String> erasedPasswords = new ArrayList<>(rules.erasedPasswordFields(before, after));
+    erasedPasswords.retainAll(rules.erasedPasswordFields(before, now));
     for (FieldRules.Account account : rules.accounts()) {
-      List<String> changed = rules.differingFields(account.fieldsBoundToPassword(), from, to);
-      boolean hasOtherPassword = differ(account.passwordFields(), from, to);
-      if (oldCredentials && (hasOtherPassword || !changed.isEmpty())) {
-        goingBack.addAll(account.fieldsBoundToPassword());
+      List<String> changedFields =
+          rules.differingFields(account.fieldsBoundToPassword(), before, after);
+      boolean hasOtherPassword = differ(account.passwordFields(), before, after);
+      if (revertsCredentials && (hasOtherPassword || !changedFields.isEmpty())) {
+        fieldsToRevert.addAll(account.fieldsBoundToPassword());
       } else {
-        account.passwordFields().forEach(goingBack::remove);
-        if (hasOtherPassword || differ(account.passwordFields(), to, now)) {
-          settled.addAll(account.fieldsBoundToPassword());
-          boundToPassword.addAll(rules.differingFields(changed, from, now));
+        account.passwordFields().forEach(fieldsToRevert::remove);
+        if (hasOtherPassword || differ(account.passwordFields(), after, now)) {
+          settledFields.addAll(account.fieldsBoundToPassword());
+          fieldsBoundToPassword.addAll(rules.differingFields(changedFields, before, now));
         }
       }
     }
-    goingBack.addAll(erased);
-    FieldRules.copyFields(goingBack, from, merged);
-    settled.addAll(goingBack);
-    return settled;
+    fieldsToRevert.addAll(erasedPasswords);
+    FieldRules.copyFields(fieldsToRevert, before, merged);
+    settledFields.addAll(fieldsToRevert);
+    return settledFields;
   }
 
-  private void mergeSettings(Set<String> settled) {
-    Set<String> all = new TreeSet<>(rules.defaults().keySet());
-    Stream.of(from, to, now).forEach(state -> all.addAll(state.keySet()));
-    all.removeAll(settled);
-    all.removeAll(rules.ignored());
-    List<String> others = new ArrayList<>();
-    for (String field : all) {
-      if (POLICIES.contains(field) && isAlwaysList(field)) {
+  private void mergeSettings(Set<String> settledFields) {
+    Set<String> allFields = new TreeSet<>(rules.defaults().keySet());
+    Stream.of(before, after, now).forEach(state -> allFields.addAll(state.keySet()));
+    allFields.removeAll(settledFields);
+    allFields.removeAll(rules.ignoredFields());
+    List<String> interdependentFields = new ArrayList<>();
+    for (String field : allFields) {
+      if (POLICY_FIELDS.contains(field) && isAlwaysList(field)) {
         mergeElements(field);
-      } else if (INDEPENDENT_FIELDS.matcher(field).matches()) {
-        mergeAsOne(List.of(field));
+      } else if (INDEPENDENT_FIELD_PATTERN.matcher(field).matches()) {
+        mergeAsUnit(List.of(field));
       } else {
-        others.add(field);
+        interdependentFields.add(field);
       }
     }
-    mergeAsOne(others);
+    mergeAsUnit(interdependentFields);
   }
 
-  private void mergeAsOne(List<String> fields) {
-    List<String> stillChanged =
-        rules.differingFields(rules.differingFields(fields, from, to), from, now);
-    if (stillChanged.isEmpty()) {
+  private void mergeAsUnit(List<String> fields) {
+    List<String> unrevertedFields =
+        rules.differingFields(rules.differingFields(fields, before, after), before, now);
+    if (unrevertedFields.isEmpty()) {
       return;
     }
-    if (differ(fields, to, now)) {
-      conflicts.addAll(stillChanged);
-      rules.differingFields(fields, to, now).stream()
-          .filter(field -> !stillChanged.contains(field))
-          .forEach(editedBeside::add);
+    if (differ(fields, after, now)) {
+      conflicts.addAll(unrevertedFields);
+      rules.differingFields(fields, after, now).stream()
+          .filter(field -> !unrevertedFields.contains(field))
+          .forEach(laterEditsInSameUnit::add);
     } else {
-      FieldRules.copyFields(stillChanged, from, merged);
+      FieldRules.copyFields(unrevertedFields, before, merged);
     }
   }
 
@@ -232,28 +249,32 @@ public final class FieldMerge {
    * Merges a list element by element. An element is either present or absent, so it can't conflict.
    */
   private void mergeElements(String field) {
-    List<String> old = Json.texts(from, field);
-    List<String> afterIncident = Json.texts(to, field);
+    List<String> beforeIncident = Json.texts(before, field);
+    List<String> afterIncident = Json.texts(after, field);
     Set<String> elements = new LinkedHashSet<>(Json.texts(now, field));
-    elements.removeIf(element -> afterIncident.contains(element) && !old.contains(element));
-    old.stream().filter(element -> !afterIncident.contains(element)).forEach(elements::add);
+    elements.removeIf(
+        element -> afterIncident.contains(element) && !beforeIncident.contains(element));
+    beforeIncident.stream()
+        .filter(element -> !afterIncident.contains(element))
+        .forEach(elements::add);
     if (field.equals(vaultPoliciesField)) {
       // A write can change a name's case, as one through the deprecated field does. So drop every
       // spelling of what the incident attached, and of what was detached after it.
-      Set<PolicyName> attached = PolicyName.allOf(afterIncident);
-      attached.removeAll(PolicyName.allOf(old));
-      Set<PolicyName> detached = PolicyName.allOf(afterIncident);
-      detached.removeAll(PolicyName.allOf(Json.texts(now, field)));
+      Set<PolicyName> attachedByIncident = PolicyName.allOf(afterIncident);
+      attachedByIncident.removeAll(PolicyName.allOf(beforeIncident));
+      Set<PolicyName> detachedLater = PolicyName.allOf(afterIncident);
+      detachedLater.removeAll(PolicyName.allOf(Json.texts(now, field)));
       elements.removeIf(element ->
-          attached.contains(new PolicyName(element)) || detached.contains(new PolicyName(element)));
+          attachedByIncident.contains(new PolicyName(element))
+              || detachedLater.contains(new PolicyName(element)));
     }
     if (elements.equals(Set.copyOf(Json.texts(now, field)))) {
       return;
     }
-    if (elements.equals(Set.copyOf(old))) {
+    if (elements.equals(Set.copyOf(beforeIncident))) {
       // Copy the old list with its original order, because Terraform would report a different order
       // as drift.
-      FieldRules.copyFields(List.of(field), from, merged);
+      FieldRules.copyFields(List.of(field), before, merged);
     } else {
       JsonArray list = new JsonArray();
       elements.forEach(list::add);
@@ -266,29 +287,29 @@ public final class FieldMerge {
    * mixture could grant unintended access. No policy is removed either, because a policy can deny
    * access.
    */
-  private void keepPoliciesWithSettings() {
-    List<String> policies = rules.differingFields(POLICIES, merged, now);
-    if (!policies.isEmpty()) {
-      rules.differingFields(from, merged).stream()
-          .filter(
-              field -> !POLICIES.contains(field) && !INDEPENDENT_FIELDS.matcher(field).matches())
-          .filter(field -> !rules.credentials().contains(field))
-          .forEach(boundToSettings::add);
+  private void keepPoliciesIfSettingsKept() {
+    List<String> changedPolicyFields = rules.differingFields(POLICY_FIELDS, merged, now);
+    if (!changedPolicyFields.isEmpty()) {
+      rules.differingFields(before, merged).stream()
+          .filter(field ->
+              !POLICY_FIELDS.contains(field) && !INDEPENDENT_FIELD_PATTERN.matcher(field).matches())
+          .filter(field -> !rules.credentialFields().contains(field))
+          .forEach(settingsBlockingPolicies::add);
     }
-    if (!boundToSettings.isEmpty()) {
-      FieldRules.copyFields(policies, now, merged);
+    if (!settingsBlockingPolicies.isEmpty()) {
+      FieldRules.copyFields(changedPolicyFields, now, merged);
     }
   }
 
-  private void keepLifetimesValid() {
-    MAXIMUMS.forEach((lifetime, maximum) -> {
-      List<String> both = List.of(lifetime, maximum);
-      long limit = Json.wholeNumber(merged, maximum).orElse(0L);
+  private void keepTtlsWithinMax() {
+    MAX_TTL_FIELDS.forEach((ttlField, maxTtlField) -> {
+      List<String> ttlAndMaxFields = List.of(ttlField, maxTtlField);
+      long limit = Json.wholeNumber(merged, maxTtlField).orElse(0L);
       if (limit > 0
-          && Json.wholeNumber(merged, lifetime).orElse(0L) > limit
-          && differ(both, from, merged)) {
-        conflicts.addAll(rules.differingFields(both, merged, now));
-        FieldRules.copyFields(both, now, merged);
+          && Json.wholeNumber(merged, ttlField).orElse(0L) > limit
+          && differ(ttlAndMaxFields, before, merged)) {
+        conflicts.addAll(rules.differingFields(ttlAndMaxFields, merged, now));
+        FieldRules.copyFields(ttlAndMaxFields, now, merged);
       }
     });
   }
@@ -297,12 +318,12 @@ public final class FieldMerge {
    * Returns a copy without the deprecated field names, such as {@code policies}. A deprecated
    * field's value moves to the current name, unless that is already set.
    */
-  private static JsonObject withCurrentNames(JsonObject stored) {
-    JsonObject fields = stored.deepCopy();
+  private static JsonObject withCurrentNames(JsonObject storedFields) {
+    JsonObject fields = storedFields.deepCopy();
 
-    FORMER_NAMES.forEach((name, formerNames) -> {
-      for (String former : formerNames) {
-        JsonElement value = fields.remove(former);
+    DEPRECATED_NAMES.forEach((name, deprecatedNames) -> {
+      for (String deprecatedName : deprecatedNames) {
+        JsonElement value = fields.remove(deprecatedName);
         if (FieldRules.isSet(value) && !FieldRules.isSet(fields.get(name))) {
           fields.add(name, value);
         }
@@ -311,40 +332,40 @@ public final class FieldMerge {
     return fields;
   }
 
-  private Result result(JsonObject storedFrom, JsonObject storedNow) {
-    Set<String> all = new TreeSet<>(merged.keySet());
-    all.addAll(now.keySet());
-    List<String> changed = rules.differingFields(all, merged, now);
+  private Result result(JsonObject storedBefore, JsonObject storedNow) {
+    Set<String> allFields = new TreeSet<>(merged.keySet());
+    allFields.addAll(now.keySet());
+    List<String> changedFields = rules.differingFields(allFields, merged, now);
     JsonObject fields = storedNow.deepCopy();
-    FieldRules.copyFields(changed, merged, fields);
-    for (String name : changed) {
-      for (String former : FORMER_NAMES.getOrDefault(name, List.of())) {
-        fields.remove(former);
-        if (FieldRules.isSet(storedFrom.get(former))) {
-          fields.add(former, merged.get(name));
+    FieldRules.copyFields(changedFields, merged, fields);
+    for (String name : changedFields) {
+      for (String deprecatedName : DEPRECATED_NAMES.getOrDefault(name, List.of())) {
+        fields.remove(deprecatedName);
+        if (FieldRules.isSet(storedBefore.get(deprecatedName))) {
+          fields.add(deprecatedName, merged.get(name));
         }
       }
     }
     // Ignore the fields that only the server changes, or every run would write the item again.
-    boolean writes = !rules.ignored().containsAll(changed);
+    boolean needsWrite = !rules.ignoredFields().containsAll(changedFields);
     return new Result(
         fields,
-        writes,
+        needsWrite,
         List.copyOf(conflicts),
-        List.copyOf(editedBeside),
-        List.copyOf(boundToPassword),
-        List.copyOf(boundToSettings));
+        List.copyOf(laterEditsInSameUnit),
+        List.copyOf(fieldsBoundToPassword),
+        List.copyOf(settingsBlockingPolicies));
   }
 
   static Set<String> policiesIn(JsonObject fields) {
-    return POLICIES.stream()
+    return POLICY_FIELDS.stream()
         .flatMap(field -> Json.texts(fields, field).stream())
         .collect(Collectors.toSet());
   }
 
   private boolean isAlwaysList(String field) {
-    return Stream.of(from, to, now)
-        .allMatch(state -> FieldRules.isList(rules.valueOf(state, field)));
+    return Stream.of(before, after, now)
+        .allMatch(state -> FieldRules.isList(rules.normalizedValue(state, field)));
   }
 
   private boolean differ(List<String> fields, JsonObject one, JsonObject other) {

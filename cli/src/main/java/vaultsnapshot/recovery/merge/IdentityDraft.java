@@ -30,9 +30,9 @@ final class IdentityDraft {
    * Maps the ID of each deleted entity or group to the ID of an exact copy that was created since,
    * and that the merge accepts in its place.
    */
-  private final Map<String, String> recreatedIds;
+  private final Map<String, String> recreatedIdByOriginalId;
 
-  private final Set<String> idsOfRecreated;
+  private final Set<String> recreationIds;
   private final Set<String> idsWithFailures = new HashSet<>();
   private final MountState mount;
 
@@ -40,19 +40,19 @@ final class IdentityDraft {
    * The entities and groups that the merge has changed, by ID. An empty value means that the merge
    * removes the entity or group.
    */
-  private final Map<String, Optional<Identity>> changed = new LinkedHashMap<>();
+  private final Map<String, Optional<Identity>> changedIdentities = new LinkedHashMap<>();
 
   /**
    * Maps the ID of each entity or group that the merge removes to the ID of the original that
    * replaces it.
    */
-  private final Map<String, String> replacedBy = new HashMap<>();
+  private final Map<String, String> originalIdByRemovedId = new HashMap<>();
 
   /** The members and parents that each group regains under new IDs, by the group's ID. */
-  private final Map<String, Set<String>> relinked = new HashMap<>();
+  private final Map<String, Set<String>> relinkedIdsByGroup = new HashMap<>();
 
   private final Set<String> idsWithOldMfaSecrets = new HashSet<>();
-  private final Set<UnrevertedChange> unreverted = new LinkedHashSet<>();
+  private final Set<UnrevertedChange> unrevertedChanges = new LinkedHashSet<>();
 
   /**
    * Creates a draft without changes. Where a deleted entity or group has a recreated copy, the
@@ -63,13 +63,16 @@ final class IdentityDraft {
       ThreeStates states,
       MountState mount,
       IdentityMergeOptions options,
-      Map<String, String> recreatedIds) {
+      Map<String, String> recreatedIdByOriginalId) {
     this.mount = mount;
     this.options = options;
-    this.recreatedIds = recreatedIds;
-    this.idsOfRecreated = Set.copyOf(recreatedIds.values());
-    this.before = withRecreatedIds(states.before.identitiesIn(mount.storagePrefix()), recreatedIds);
-    this.after = withRecreatedIds(states.after.identitiesIn(mount.storagePrefix()), recreatedIds);
+    this.recreatedIdByOriginalId = recreatedIdByOriginalId;
+    this.recreationIds = Set.copyOf(recreatedIdByOriginalId.values());
+    this.before =
+        withRecreatedIds(
+            states.before.identitiesIn(mount.storagePrefix()), recreatedIdByOriginalId);
+    this.after =
+        withRecreatedIds(states.after.identitiesIn(mount.storagePrefix()), recreatedIdByOriginalId);
     this.now = states.now.identitiesIn(mount.storagePrefix());
   }
 
@@ -78,14 +81,14 @@ final class IdentityDraft {
    * that the store lacks isn't replaced: a group that still lists it has no link to the recreation.
    */
   private static IdentityStore withRecreatedIds(
-      IdentityStore store, Map<String, String> recreatedIds) {
+      IdentityStore store, Map<String, String> recreatedIdByOriginalId) {
     UnaryOperator<String> ids =
-        id -> store.get(id).isPresent() ? recreatedIds.getOrDefault(id, id) : id;
-    return recreatedIds.isEmpty() ? store : store.map(each -> each.withIds(ids));
+        id -> store.get(id).isPresent() ? recreatedIdByOriginalId.getOrDefault(id, id) : id;
+    return recreatedIdByOriginalId.isEmpty() ? store : store.map(each -> each.withMappedIds(ids));
   }
 
   boolean isRecreated(String id) {
-    return idsOfRecreated.contains(id);
+    return recreationIds.contains(id);
   }
 
   /**
@@ -94,29 +97,29 @@ final class IdentityDraft {
    */
   Optional<Identity> namesakeOf(String id) {
     Identity old = before.get(id).orElseThrow();
-    return now.namesakeOf(old)
+    return now.findWithSameName(old)
         .flatMap(other -> get(other.id()))
         .filter(other -> other.nameKey().equals(old.nameKey()));
   }
 
   /** Returns an entity or group as it will be after the merge. */
   Optional<Identity> get(String id) {
-    return changed.getOrDefault(id, now.get(id));
+    return changedIdentities.getOrDefault(id, now.get(id));
   }
 
   /** Returns all entities and groups as they will be after the merge. */
   List<Identity> all() {
-    return Stream.concat(now.all().stream().map(Identity::id), changed.keySet().stream())
+    return Stream.concat(now.all().stream().map(Identity::id), changedIdentities.keySet().stream())
         .distinct()
         .flatMap(id -> get(id).stream())
         .toList();
   }
 
   void put(Identity identity) {
-    changed.put(identity.id(), Optional.of(identity));
+    changedIdentities.put(identity.id(), Optional.of(identity));
   }
 
-  void change(String id, UnaryOperator<Identity> change) {
+  void updateIfPresent(String id, UnaryOperator<Identity> change) {
     get(id).map(change).ifPresent(this::put);
   }
 
@@ -124,52 +127,54 @@ final class IdentityDraft {
    * Makes sure that a recovered membership is written. Vault can leave a deleted ID in a group,
    * which then seems to need no write, although the API recreates the other side with a new ID.
    */
-  void forceMembershipWrite(Membership link) {
-    if (!options.keepsOriginalIds() && now.get(link.referencedId()).isEmpty()) {
-      relinked
-          .computeIfAbsent(link.storingGroupId(), _ -> new HashSet<>())
-          .add(link.referencedId());
+  void forceWriteIfIdChanges(Membership membership) {
+    if (!options.keepsOriginalIds() && now.get(membership.referencedId()).isEmpty()) {
+      relinkedIdsByGroup
+          .computeIfAbsent(membership.storingGroupId(), _ -> new HashSet<>())
+          .add(membership.referencedId());
     }
   }
 
-  private Identity withoutRelinked(Identity group) {
-    Set<String> ids = relinked.get(group.id());
+  private Identity withoutRelinkedIds(Identity group) {
+    Set<String> ids = relinkedIdsByGroup.get(group.id());
     return ids == null
         ? group
         : group
-            .withMembers(group.storedMembers().stream().filter(id -> !ids.contains(id)).toList())
-            .withParents(group.parents().stream().filter(id -> !ids.contains(id)).toList());
+            .withMemberIds(
+                group.storedMemberIds().stream().filter(id -> !ids.contains(id)).toList())
+            .withParentIds(group.parentIds().stream().filter(id -> !ids.contains(id)).toList());
   }
 
   /**
-   * Removes an entity or group, so that the one with the ID {@code original} can take its place.
+   * Removes an entity or group, so that the one with the ID {@code originalId} can take its place.
    */
-  void remove(String id, String original) {
-    changed.put(id, Optional.empty());
-    replacedBy.put(id, original);
+  void remove(String id, String originalId) {
+    changedIdentities.put(id, Optional.empty());
+    originalIdByRemovedId.put(id, originalId);
   }
 
   /** Discards the merge's changes to an entity or group. */
-  void reset(String id) {
-    changed.remove(id);
+  void discardChanges(String id) {
+    changedIdentities.remove(id);
     idsWithOldMfaSecrets.remove(id);
   }
 
   boolean isRemoved(String id) {
-    return replacedBy.containsKey(id);
+    return originalIdByRemovedId.containsKey(id);
   }
 
-  void giveOldMfaSecrets(String id) {
+  void revertMfaSecrets(String id) {
     idsWithOldMfaSecrets.add(id);
   }
 
-  boolean wasDeleted(String id) {
+  boolean wasDeletedByIncident(String id) {
     return before.get(id).isPresent() && after.get(id).isEmpty();
   }
 
   ItemRef refOf(String id) {
-    Identity first = before.get(id).or(() -> after.get(id)).or(() -> now.get(id)).orElseThrow();
-    return ItemRef.of(id, pathOf(first.path()))
+    Identity earliestState =
+        before.get(id).or(() -> after.get(id)).or(() -> now.get(id)).orElseThrow();
+    return ItemRef.of(id, pathOf(earliestState.path()))
         .withAlternativePath(after.get(id).map(each -> pathOf(each.path())));
   }
 
@@ -190,7 +195,7 @@ final class IdentityDraft {
 
   void reportUnreverted(String id, MergeSkipReason reason, List<String> details) {
     UnrevertedChange unrevertedChange = new UnrevertedChange(refOf(id), reason, details);
-    unreverted.add(unrevertedChange);
+    unrevertedChanges.add(unrevertedChange);
     if (unrevertedChange.isFailure()) {
       idsWithFailures.add(id);
     }
@@ -201,22 +206,22 @@ final class IdentityDraft {
   }
 
   MergedIdentities result() {
-    List<WantedWrite> wanted = new ArrayList<>();
-    changed.forEach((id, after) -> {
-      Optional<Identity> before = now.get(id).map(this::withoutRelinked);
+    List<WantedWrite> wantedWrites = new ArrayList<>();
+    changedIdentities.forEach((id, after) -> {
+      Optional<Identity> before = now.get(id).map(this::withoutRelinkedIds);
       if (before.isEmpty()
           || after.isEmpty()
           || !before.get().compareWithLater(after.get()).isSame()) {
-        ItemRef item = ItemRef.of(id, refOf(replacedBy.getOrDefault(id, id)).path());
-        wanted.add(
+        ItemRef item = ItemRef.of(id, refOf(originalIdByRemovedId.getOrDefault(id, id)).path());
+        wantedWrites.add(
             new WantedWrite.EntityOrGroup(
                 item, mount, before, after, idsWithOldMfaSecrets.contains(id)));
       }
     });
     return new MergedIdentities(
-        new MergeResult(wanted, List.copyOf(unreverted)),
+        new MergeResult(wantedWrites, List.copyOf(unrevertedChanges)),
         IdentityStore.of(all()),
-        recreatedIds,
-        replacedBy);
+        recreatedIdByOriginalId,
+        originalIdByRemovedId);
   }
 }

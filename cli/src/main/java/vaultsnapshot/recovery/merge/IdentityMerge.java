@@ -23,13 +23,13 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  * then runs {@link MembershipMerge} and {@link AliasMerge} for their memberships and aliases.
  */
 public final class IdentityMerge {
-  private static final FieldRules RULES = FieldRules.ofApi().showValues("policies");
+  private static final FieldRules FIELD_RULES = FieldRules.forApiFormat().showValues("policies");
 
   /**
    * The fields of an entity that are merged as one unit. If its name can't be reverted, its
    * disabled flag isn't reverted either.
    */
-  private static final List<String> NAME_AND_DISABLED = List.of("name", "disabled");
+  private static final List<String> NAME_AND_DISABLED_FIELDS = List.of("name", "disabled");
 
   private final IdentityDraft draft;
   private final UndoSelection selection;
@@ -42,9 +42,9 @@ public final class IdentityMerge {
   }
 
   /** Merges the entities and groups of one {@code identity/} mount. */
-  public static MergedIdentities of(
+  public static MergedIdentities merge(
       ThreeStates states, MountState mount, UndoSelection selection, IdentityMergeOptions options) {
-    return of(states, mount, selection, options, Set.of(), DenyingPolicies.NONE);
+    return merge(states, mount, selection, options, Set.of(), DenyingPolicies.NONE);
   }
 
   /**
@@ -53,16 +53,16 @@ public final class IdentityMerge {
    *
    * @param recoveredMountUuids the UUIDs of the deleted auth methods that this run recovers
    */
-  static MergedIdentities of(
+  static MergedIdentities merge(
       ThreeStates states,
       MountState mount,
       UndoSelection selection,
       IdentityMergeOptions options,
       Set<String> recoveredMountUuids,
       DenyingPolicies denyingPolicies) {
-    IdentityDraft draftByIds = new IdentityDraft(states, mount, options, Map.of());
+    IdentityDraft draftWithOriginalIds = new IdentityDraft(states, mount, options, Map.of());
     Map<String, String> recreatedIds =
-        findAcceptedRecreations(states, draftByIds, draftByIds.now, selection);
+        findAcceptedRecreations(states, draftWithOriginalIds, draftWithOriginalIds.now, selection);
     while (true) {
       MergedIdentities merged =
           mergeOnce(
@@ -75,10 +75,11 @@ public final class IdentityMerge {
       // The merge's own changes can turn an entity or group into an exact copy of a deleted one
       // with the same name. Merge again in that case, or the copy would get the original's
       // memberships only in the next run.
-      int before = recreatedIds.size();
-      findAcceptedRecreations(states, draftByIds, merged.afterwards(), selection)
+      int previousCount = recreatedIds.size();
+      findAcceptedRecreations(
+              states, draftWithOriginalIds, merged.identitiesAfterMerge(), selection)
           .forEach(recreatedIds::putIfAbsent);
-      if (recreatedIds.size() == before) {
+      if (recreatedIds.size() == previousCount) {
         return merged;
       }
     }
@@ -116,28 +117,31 @@ public final class IdentityMerge {
    */
   private static Map<String, String> findAcceptedRecreations(
       ThreeStates states,
-      IdentityDraft draftByIds,
+      IdentityDraft draftWithOriginalIds,
       IdentityStore current,
       UndoSelection selection) {
-    IdentityMergeOptions options = draftByIds.options;
-    Set<String> methods =
+    IdentityMergeOptions options = draftWithOriginalIds.options;
+    Set<String> existingAccessors =
         states.now.mountsNotBeingDisabled().stream()
             .map(method -> method.mount().accessor())
             .collect(Collectors.toSet());
     Map<String, String> recreatedIds =
         new HashMap<>(
-            RecreatedIdentities.find(
-                draftByIds.before, current, options, alias -> methods.contains(alias.accessor())));
+            RecreatedIdentities.findIdsByOriginalId(
+                draftWithOriginalIds.before,
+                current,
+                options,
+                alias -> existingAccessors.contains(alias.accessor())));
     recreatedIds
         .entrySet()
-        .removeIf(recreated -> {
-          ItemRef original = draftByIds.refOf(recreated.getKey());
+        .removeIf(recreation -> {
+          ItemRef original = draftWithOriginalIds.refOf(recreation.getKey());
           // If the original and the supposed copy both existed right after the incident, they are
           // distinct identities.
           return selection.excludes(original)
-              || (draftByIds.wasDeleted(original.id())
+              || (draftWithOriginalIds.wasDeletedByIncident(original.id())
                   ? options.replacesNamesakes() && selection.wants(original)
-                  : draftByIds.after.get(recreated.getValue()).isPresent());
+                  : draftWithOriginalIds.after.get(recreation.getValue()).isPresent());
         });
     return recreatedIds;
   }
@@ -148,7 +152,7 @@ public final class IdentityMerge {
         continue;
       }
       Optional<Identity> after = draft.after.get(old.id());
-      if (after.isPresent() && draft.options.overwrites()) {
+      if (after.isPresent() && draft.options.overwritesExisting()) {
         revertEdit(old, after.get());
       } else if (after.isEmpty() && draft.now.get(old.id()).isEmpty()) {
         revertDeletion(old);
@@ -159,16 +163,19 @@ public final class IdentityMerge {
 
   private void revertEdit(Identity old, Identity after) {
     Optional<Identity> now = draft.now.get(old.id());
-    boolean hasOtherSettings = !RULES.differingFields(old.settings(), after.settings()).isEmpty();
+    boolean wereSettingsEdited =
+        !FIELD_RULES.differingFields(old.settings(), after.settings()).isEmpty();
     if (now.isEmpty()) {
-      if (hasOtherSettings || !linksAfterIncident(old).equals(linksAfterIncident(after))) {
+      if (wereSettingsEdited
+          || !membershipsAfterIncident(old).equals(membershipsAfterIncident(after))) {
         draft.reportUnreverted(old.id(), MergeSkipReason.DELETED_LATER, List.of());
       }
       return;
     }
-    if (hasOtherSettings) {
+    if (wereSettingsEdited) {
       FieldMerge.Result result =
-          FieldMerge.ofIdentity(RULES, old.settings(), after.settings(), now.get().settings());
+          FieldMerge.mergeIdentity(
+              FIELD_RULES, old.settings(), after.settings(), now.get().settings());
       if (result.needsWrite()) {
         draft.put(now.get().withSettings(result.fields(), old));
       }
@@ -188,33 +195,34 @@ public final class IdentityMerge {
    * members and parents that no longer existed after the incident. Deleting one of them thus
    * doesn't count as editing the group.
    */
-  private Set<Membership> linksAfterIncident(Identity group) {
+  private Set<Membership> membershipsAfterIncident(Identity group) {
     return Membership.storedIn(group)
-        .filter(link -> draft.after.get(link.referencedId()).isPresent())
+        .filter(membership -> draft.after.get(membership.referencedId()).isPresent())
         .collect(Collectors.toSet());
   }
 
-  private void mergeMfaSecrets(Identity old, boolean haveChangedSince) {
-    if (!mode.mayReplaceCredentials(haveChangedSince)
+  private void mergeMfaSecrets(Identity old, boolean haveSecretsChangedLater) {
+    if (!mode.mayReplaceCredentials(haveSecretsChangedLater)
         || !selection.wantsOldCredentials(draft.refOf(old.id()))) {
       draft.reportUnreverted(old.id(), MergeSkipReason.KEPT_CREDENTIALS, List.of("MFA secret"));
       return;
     }
-    draft.giveOldMfaSecrets(old.id());
-    draft.change(
+    draft.revertMfaSecrets(old.id());
+    draft.updateIfPresent(
         old.id(),
         current -> {
-          Map<String, Identity> sources = new TreeMap<>();
-          current.mfaMethods().forEach(method -> sources.put(method, current));
-          old.mfaMethods().forEach(method -> sources.put(method, old));
-          return current.withMfaSecrets(sources);
+          Map<String, Identity> secretOwnersByMethod = new TreeMap<>();
+          current.mfaMethodIds().forEach(method -> secretOwnersByMethod.put(method, current));
+          old.mfaMethodIds().forEach(method -> secretOwnersByMethod.put(method, old));
+          return current.withMfaSecrets(secretOwnersByMethod);
         });
   }
 
   private void revertDeletion(Identity old) {
-    Optional<Identity> namesakeAfterIncident = draft.after.namesakeOf(old).filter(this::isNew);
-    Optional<Identity> namesake = draft.now.namesakeOf(old).filter(this::isNew);
-    Optional<MergeSkipReason> conflict = findConflict(namesakeAfterIncident, namesake);
+    Optional<Identity> namesakeAfterIncident =
+        draft.after.findWithSameName(old).filter(this::isNew);
+    Optional<Identity> namesake = draft.now.findWithSameName(old).filter(this::isNew);
+    Optional<MergeSkipReason> conflict = findConflictReason(namesakeAfterIncident, namesake);
     if (conflict.isPresent()) {
       draft.reportUnreverted(old.id(), conflict.get(), List.of());
       return;
@@ -223,15 +231,15 @@ public final class IdentityMerge {
       return; // The same-named identity is excluded, or the plan can't remove it.
     }
     namesake.ifPresent(other -> draft.remove(other.id(), old.id()));
-    draft.put(old.withoutLinks());
-    draft.giveOldMfaSecrets(old.id());
+    draft.put(old.withoutAliasesAndMemberships());
+    draft.revertMfaSecrets(old.id());
   }
 
-  private Optional<MergeSkipReason> findConflict(
+  private Optional<MergeSkipReason> findConflictReason(
       Optional<Identity> namesakeAfterIncident, Optional<Identity> namesake) {
     if (namesake.isEmpty()) {
       return namesakeAfterIncident
-          .filter(then -> draft.now.get(then.id()).isEmpty())
+          .filter(earlierNamesake -> draft.now.get(earlierNamesake.id()).isEmpty())
           .map(_ -> MergeSkipReason.DELETED_LATER);
     }
     if (!draft.options.replacesNamesakes()
@@ -256,22 +264,22 @@ public final class IdentityMerge {
     Identity now = draft.now.get(id).orElseThrow();
     // Ignore the members and groups that have been deleted since, because deleting them isn't an
     // edit of this entity or group.
-    Set<String> linked = new HashSet<>(linkedIds(draft.after, after));
-    linked.removeIf(other -> draft.now.get(other).isEmpty());
+    Set<String> survivingLinkedIds = new HashSet<>(linkedIds(draft.after, after));
+    survivingLinkedIds.removeIf(other -> draft.now.get(other).isEmpty());
     // Going back to the state after the incident would lose an MFA secret that was generated since.
-    boolean hasEnrolled = now.hasMfaSecretsMissingFrom(after);
+    boolean hasNewMfaSecret = now.hasMfaSecretsMissingFrom(after);
     return !after
-            .withMembers(List.of())
-            .withParents(List.of())
-            .compareWithLater(now.withMembers(List.of()).withParents(List.of()))
+            .withMemberIds(List.of())
+            .withParentIds(List.of())
+            .compareWithLater(now.withMemberIds(List.of()).withParentIds(List.of()))
             .nonCredentialChanges()
             .isEmpty()
-        || hasEnrolled
-        || !linked.equals(linkedIds(draft.now, now));
+        || hasNewMfaSecret
+        || !survivingLinkedIds.equals(linkedIds(draft.now, now));
   }
 
   private static Set<String> linkedIds(IdentityStore store, Identity identity) {
-    return store.linkedTo(identity).stream().map(Identity::id).collect(Collectors.toSet());
+    return store.directlyRelatedTo(identity).stream().map(Identity::id).collect(Collectors.toSet());
   }
 
   /**
@@ -285,10 +293,11 @@ public final class IdentityMerge {
       Map<String, List<Identity>> byName =
           draft.all().stream().collect(Collectors.groupingBy(Identity::nameKey));
       for (List<Identity> namesakes : byName.values()) {
-        Optional<Identity> holder = namesakes.stream().filter(this::hasItsCurrentName).findFirst();
+        Optional<Identity> nameHolder =
+            namesakes.stream().filter(this::hasItsCurrentName).findFirst();
         for (Identity other : namesakes) {
-          if (holder.isPresent() && !hasItsCurrentName(other)) {
-            keepCurrentName(other, holder.get());
+          if (nameHolder.isPresent() && !hasItsCurrentName(other)) {
+            keepCurrentName(other, nameHolder.get());
             hasChanged = true;
           }
         }
@@ -304,16 +313,16 @@ public final class IdentityMerge {
         .equals(Optional.of(identity.nameKey()));
   }
 
-  private void keepCurrentName(Identity merged, Identity holder) {
+  private void keepCurrentName(Identity merged, Identity nameHolder) {
     Optional<Identity> now = draft.now.get(merged.id());
     if (now.isEmpty()) {
-      draft.reset(merged.id());
+      draft.discardChanges(merged.id());
     } else {
       JsonObject settings = merged.settings();
-      FieldRules.copyFields(NAME_AND_DISABLED, now.get().settings(), settings);
+      FieldRules.copyFields(NAME_AND_DISABLED_FIELDS, now.get().settings(), settings);
       draft.put(merged.withSettings(settings, now.get()));
     }
     draft.reportUnreverted(
-        merged.id(), MergeSkipReason.NAME_TAKEN, List.of(draft.currentPathOf(holder.id())));
+        merged.id(), MergeSkipReason.NAME_TAKEN, List.of(draft.currentPathOf(nameHolder.id())));
   }
 }

@@ -3,15 +3,15 @@ package vaultsnapshot.recovery.merge;
 /**
  * Options for merging entities and groups.
  *
- * @param overwrites whether changes to existing entities and groups are reverted too. Even if they
- *     aren't, existing ones regain their memberships with recovered ones
+ * @param overwritesExisting whether changes to existing entities and groups are reverted too. Even
+ *     if they aren't, existing ones regain their memberships with recovered ones
  * @param keepsOriginalIds whether recovered entities and groups get their original IDs. A pause can
  *     do that, but Vault's API can't
  * @param matchesByName whether entities and groups are matched by name alone, because the snapshot
  *     is from another cluster, which shares no IDs with the running one
  */
 public record IdentityMergeOptions(
-    boolean overwrites, boolean keepsOriginalIds, boolean matchesByName) {
+    boolean overwritesExisting, boolean keepsOriginalIds, boolean matchesByName) {
   public static final IdentityMergeOptions UNDO = new IdentityMergeOptions(true, true, false);
 
   /**
@@ -19,6 +19,6 @@ public record IdentityMergeOptions(
    * name.
    */
   boolean replacesNamesakes() {
-    return overwrites && keepsOriginalIds;
+    return overwritesExisting && keepsOriginalIds;
   }
 }

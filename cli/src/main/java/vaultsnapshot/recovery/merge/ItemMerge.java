@@ -24,100 +24,107 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 final class ItemMerge {
   private final ThreeStates states;
   private final UndoSelection selection;
-  private final DeletedItemMerge deletions;
-  private final EditedItemMerge edits;
+  private final DeletedItemMerge deletedItemMerge;
+  private final EditedItemMerge editedItemMerge;
 
   /**
    * The item IDs of the private keys and default settings that are recovered without being
    * selected, because a selected CA needs them.
    */
-  private final Set<String> neededByCas = new HashSet<>();
+  private final Set<String> idsNeededByCas = new HashSet<>();
 
   ItemMerge(ThreeStates states, UndoSelection selection) {
     this.states = states;
     this.selection = selection;
-    this.deletions = new DeletedItemMerge(states, selection);
-    this.edits = new EditedItemMerge(states, selection);
-    CaRecords cas = new CaRecords(states.before.items(), states.after.items());
+    this.deletedItemMerge = new DeletedItemMerge(states, selection);
+    this.editedItemMerge = new EditedItemMerge(states, selection);
+    CaRecords caRecords = new CaRecords(states.before.items(), states.after.items());
     for (StoredItem old : states.before.items().values()) {
       boolean isDeletedCa = states.after.item(old.id()).isEmpty() && CaRecords.isIssuer(old);
-      if (isDeletedCa && isChosen(old)) {
-        cas.neededBy(old).forEach(needed -> neededByCas.add(needed.id()));
+      if (isDeletedCa && isSelected(old)) {
+        caRecords.itemsNeededBy(old).forEach(neededItem -> idsNeededByCas.add(neededItem.id()));
       }
     }
   }
 
   MergeResult run() {
-    Map<String, StoredItem> all = new LinkedHashMap<>(states.before.items());
+    Map<String, StoredItem> candidateItems = new LinkedHashMap<>(states.before.items());
     // A mount's settings have default values until they get a storage record. So if the incident
     // created that record, it counts as an edit to revert, not as an added item to keep.
     states.after.items().values().stream()
         .filter(StoredItem::isSettings)
-        .forEach(settings -> all.putIfAbsent(settings.id(), settings));
-    MergeResult merge =
+        .forEach(settings -> candidateItems.putIfAbsent(settings.id(), settings));
+    MergeResult mergeResult =
         MergeResult.join(
-            all.values().stream().filter(item -> !item.parsedKey().isQuota()).map(this::merge));
-    return withoutDefaultsOfMissingItems(withUniqueNames(merge));
+            candidateItems.values().stream()
+                .filter(item -> !item.parsedKey().isQuota())
+                .map(this::merge));
+    return withoutDefaultsOfMissingItems(withUniqueNames(mergeResult));
   }
 
-  private MergeResult merge(StoredItem stored) {
-    Optional<MountState> mount = states.oldMountIn(stored.parsedKey().mountStoragePrefix());
-    if (mount.isEmpty() || !isChosen(stored)) {
+  private MergeResult merge(StoredItem storedItem) {
+    Optional<MountState> mount =
+        states.oldMountAtPrefix(storedItem.parsedKey().mountStoragePrefix());
+    if (mount.isEmpty() || !isSelected(storedItem)) {
       return MergeResult.NOTHING;
     }
-    ItemRef item = refOf(stored);
-    Optional<StoredItem> to = states.after.item(stored.id());
-    if (stored.isSettings()) {
-      Optional<StoredItem> from = states.before.item(stored.id());
-      return stored.fieldRules().differingFields(fieldsOf(from), fieldsOf(to)).isEmpty()
+    ItemRef item = refOf(storedItem);
+    Optional<StoredItem> after = states.after.item(storedItem.id());
+    if (storedItem.isSettings()) {
+      Optional<StoredItem> before = states.before.item(storedItem.id());
+      return storedItem.fieldRules().differingFields(fieldsOf(before), fieldsOf(after)).isEmpty()
           ? MergeResult.NOTHING
-          : states.inMount(mount.get(), item, current -> mergeSettings(item, current, stored));
+          : states.mergeInCurrentMount(
+              mount.get(), item, current -> mergeSettings(item, current, storedItem));
     }
-    boolean wasDeletedOrRecreated = to.filter(stored::isSameItemAs).isEmpty();
+    boolean wasDeletedOrRecreated = after.filter(storedItem::isSameItemAs).isEmpty();
     if (wasDeletedOrRecreated) {
-      return states.inMount(mount.get(), item, current -> deletions.merge(item, current, stored));
+      return states.mergeInCurrentMount(
+          mount.get(), item, current -> deletedItemMerge.merge(item, current, storedItem));
     }
-    if (edits.hasChangeToRevert(stored, to.get())) {
-      return states.inMount(
-          mount.get(), item, current -> edits.merge(item, current, stored, to.get()));
+    if (editedItemMerge.hasChangeToRevert(storedItem, after.get())) {
+      return states.mergeInCurrentMount(
+          mount.get(),
+          item,
+          current -> editedItemMerge.merge(item, current, storedItem, after.get()));
     }
     return MergeResult.NOTHING;
   }
 
-  private boolean isChosen(StoredItem stored) {
-    ItemRef item = refOf(stored);
-    return (neededByCas.contains(stored.id()) && !selection.excludes(item))
+  private boolean isSelected(StoredItem storedItem) {
+    ItemRef item = refOf(storedItem);
+    return (idsNeededByCas.contains(storedItem.id()) && !selection.excludes(item))
         || states
-            .oldMountIn(stored.parsedKey().mountStoragePrefix())
-            .filter(mount -> states.isChosen(selection, mount, item))
+            .oldMountAtPrefix(storedItem.parsedKey().mountStoragePrefix())
+            .filter(mount -> states.isSelected(selection, mount, item))
             .isPresent();
   }
 
-  private ItemRef refOf(StoredItem stored) {
-    return ItemRef.of(stored.mainPart().orElseThrow())
+  private ItemRef refOf(StoredItem storedItem) {
+    return ItemRef.of(storedItem.mainPart().orElseThrow())
         .withAlternativePath(
-            states.after.item(stored.id()).map(after -> new FullPath(after.path())));
+            states.after.item(storedItem.id()).map(after -> new FullPath(after.path())));
   }
 
-  private MergeResult mergeSettings(ItemRef item, NamespacedMount mount, StoredItem stored) {
-    Optional<StoredItem> from = states.before.item(stored.id());
-    Optional<StoredItem> now = states.now.item(stored.id());
-    FieldRules rules = stored.fieldRules();
+  private MergeResult mergeSettings(ItemRef item, NamespacedMount mount, StoredItem storedItem) {
+    Optional<StoredItem> before = states.before.item(storedItem.id());
+    Optional<StoredItem> now = states.now.item(storedItem.id());
+    FieldRules rules = storedItem.fieldRules();
     FieldMerge.Result result =
-        FieldMerge.of(
+        FieldMerge.merge(
             rules,
-            fieldsOf(from),
-            fieldsOf(states.after.item(stored.id())),
+            fieldsOf(before),
+            fieldsOf(states.after.item(storedItem.id())),
             fieldsOf(now),
-            /* oldCredentials= */ false);
+            /* revertsCredentials= */ false);
     // Start with the defaults, because once the storage record exists, the mount reads any field
     // that it lacks as empty.
     JsonObject fields = rules.defaults();
     fields.asMap().putAll(result.fields().asMap());
     Optional<StoredItem> wanted =
-        rules.differingFields(fields, fieldsOf(from)).isEmpty()
-            ? from
-            : Optional.of(stored.withFields(fields));
+        rules.differingFields(fields, fieldsOf(before)).isEmpty()
+            ? before
+            : Optional.of(storedItem.withFields(fields));
     return MergeResult.ofFields(
         item,
         result,
@@ -128,52 +135,56 @@ final class ItemMerge {
    * Skips reverting an item that Vault stores by ID, such as a PKI issuer, if another item would
    * still have the same name after the merge.
    */
-  private MergeResult withUniqueNames(MergeResult merge) {
-    Map<String, StoredItem> staying = new HashMap<>(states.now.items());
-    itemsOf(merge).forEach(write -> write.current().ifPresent(item -> staying.remove(item.id())));
-    Successors holders = new Successors(Map.of(), staying);
-    for (WantedWrite.Item write : itemsOf(merge).toList()) {
-      Optional<StoredItem> holder = holders.namesakeOf(write.wantedOrCurrent());
-      if (holder.isPresent()) {
+  private MergeResult withUniqueNames(MergeResult mergeResult) {
+    Map<String, StoredItem> remainingItems = new HashMap<>(states.now.items());
+    itemWritesOf(mergeResult)
+        .forEach(write -> write.current().ifPresent(item -> remainingItems.remove(item.id())));
+    SuccessorFinder namesakeFinder = new SuccessorFinder(Map.of(), remainingItems);
+    for (WantedWrite.Item write : itemWritesOf(mergeResult).toList()) {
+      Optional<StoredItem> namesake = namesakeFinder.namesakeOf(write.wantedOrCurrent());
+      if (namesake.isPresent()) {
         return withUniqueNames(
-            skipWrite(merge, write, MergeSkipReason.NAME_TAKEN, holder.get().path()));
+            withWriteSkipped(
+                mergeResult, write, MergeSkipReason.NAME_TAKEN, namesake.get().path()));
       }
     }
-    return merge;
+    return mergeResult;
   }
 
   /**
    * Skips reverting a mount's default issuer or key if that issuer or key won't exist afterwards.
    */
-  private MergeResult withoutDefaultsOfMissingItems(MergeResult merge) {
-    Set<String> existing = new HashSet<>(states.now.items().keySet());
-    itemsOf(merge).forEach(write -> existing.add(write.wantedOrCurrent().id()));
-    MergeResult rest = merge;
-    for (WantedWrite.Item write : itemsOf(merge).toList()) {
-      Optional<StoredItem> linked =
-          write.wanted().flatMap(CaRecords::defaultOf).flatMap(states.before::item);
-      if (linked.isPresent() && !existing.contains(linked.get().id())) {
-        rest = skipWrite(rest, write, MergeSkipReason.LINK_LEFT_OUT, linked.get().path());
+  private MergeResult withoutDefaultsOfMissingItems(MergeResult mergeResult) {
+    Set<String> idsAfterMerge = new HashSet<>(states.now.items().keySet());
+    itemWritesOf(mergeResult).forEach(write -> idsAfterMerge.add(write.wantedOrCurrent().id()));
+    MergeResult filteredResult = mergeResult;
+    for (WantedWrite.Item write : itemWritesOf(mergeResult).toList()) {
+      Optional<StoredItem> defaultItem =
+          write.wanted().flatMap(CaRecords::storageKeyOfDefault).flatMap(states.before::item);
+      if (defaultItem.isPresent() && !idsAfterMerge.contains(defaultItem.get().id())) {
+        filteredResult =
+            withWriteSkipped(
+                filteredResult, write, MergeSkipReason.LINK_LEFT_OUT, defaultItem.get().path());
       }
     }
-    return rest;
+    return filteredResult;
   }
 
-  private static MergeResult skipWrite(
-      MergeResult merge, WantedWrite write, MergeSkipReason reason, String detail) {
-    List<WantedWrite> others =
-        merge.wantedWrites().stream().filter(other -> !other.equals(write)).toList();
-    return new MergeResult(others, merge.unreverted())
+  private static MergeResult withWriteSkipped(
+      MergeResult mergeResult, WantedWrite write, MergeSkipReason reason, String detail) {
+    List<WantedWrite> otherWrites =
+        mergeResult.wantedWrites().stream().filter(other -> !other.equals(write)).toList();
+    return new MergeResult(otherWrites, mergeResult.unrevertedChanges())
         .withUnrevertedIfAny(write.item(), reason, List.of(detail));
   }
 
-  private static Stream<WantedWrite.Item> itemsOf(MergeResult merge) {
-    return merge.wantedWrites().stream().map(WantedWrite.Item.class::cast);
+  private static Stream<WantedWrite.Item> itemWritesOf(MergeResult mergeResult) {
+    return mergeResult.wantedWrites().stream().map(WantedWrite.Item.class::cast);
   }
 
   static boolean isSameExceptCredentials(StoredItem one, StoredItem other) {
     return one.fieldRules()
-        .credentials()
+        .credentialFields()
         .containsAll(one.fieldRules().differingFields(one.fields(), other.fields()));
   }
 

@@ -13,9 +13,9 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * @param id an ID that stays the same when the item is moved or renamed. If the server assigns IDs,
  *     a different item with the same name has a different ID
  * @param path the item's path before the incident, which is only used to select and show the item
- * @param otherPaths further paths that select the item, such as its path after the incident
+ * @param alternativePaths further paths that select the item, such as its path after the incident
  */
-public record ItemRef(String id, FullPath path, List<FullPath> otherPaths) {
+public record ItemRef(String id, FullPath path, List<FullPath> alternativePaths) {
   public static ItemRef of(String id, FullPath path) {
     return new ItemRef(id, path, List.of());
   }
@@ -24,22 +24,25 @@ public record ItemRef(String id, FullPath path, List<FullPath> otherPaths) {
     return of(part.id(), new FullPath(part.path()));
   }
 
-  ItemRef withAlternativePath(FullPath other) {
-    return other.equals(path)
+  ItemRef withAlternativePath(FullPath alternativePath) {
+    return alternativePath.equals(path)
         ? this
-        : new ItemRef(id, path, Stream.concat(otherPaths.stream(), Stream.of(other)).toList());
+        : new ItemRef(
+            id,
+            path,
+            Stream.concat(alternativePaths.stream(), Stream.of(alternativePath)).toList());
   }
 
   /**
    * Returns this reference with one more path that selects the item, such as its path after the
    * incident. An empty argument adds nothing.
    */
-  ItemRef withAlternativePath(Optional<FullPath> other) {
-    return other.map(this::withAlternativePath).orElse(this);
+  ItemRef withAlternativePath(Optional<FullPath> alternativePath) {
+    return alternativePath.map(this::withAlternativePath).orElse(this);
   }
 
   Stream<FullPath> paths() {
-    return Stream.concat(Stream.of(path), otherPaths.stream());
+    return Stream.concat(Stream.of(path), alternativePaths.stream());
   }
 
   /** Returns only the path, because the ID can contain the hash of a secret. */

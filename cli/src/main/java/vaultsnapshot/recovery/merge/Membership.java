@@ -12,18 +12,18 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 /**
  * The membership of an entity or subgroup in a group, given by their IDs.
  *
- * @param isNested whether the member is a group. Vault stores a subgroup's membership in the
+ * @param isMemberAGroup whether the member is a group. Vault stores a subgroup's membership in the
  *     subgroup, as a parent ID, and an entity's membership in the group, as a member ID
  */
-public record Membership(String group, String member, boolean isNested) {
+public record Membership(String groupId, String memberId, boolean isMemberAGroup) {
   /**
    * Returns the memberships that Vault stores in this group: those of its member entities, and its
    * own memberships in its parent groups.
    */
   public static Stream<Membership> storedIn(Identity group) {
     return Stream.concat(
-        group.members().stream().map(entity -> new Membership(group.id(), entity, false)),
-        group.parents().stream().map(parent -> new Membership(parent, group.id(), true)));
+        group.memberIds().stream().map(entity -> new Membership(group.id(), entity, false)),
+        group.parentIds().stream().map(parent -> new Membership(parent, group.id(), true)));
   }
 
   /**
@@ -33,15 +33,15 @@ public record Membership(String group, String member, boolean isNested) {
   static Set<Membership> allIn(IdentityStore store) {
     return store.all().stream()
         .flatMap(Membership::storedIn)
-        .filter(link -> store.get(link.referencedId()).isPresent())
+        .filter(membership -> store.get(membership.referencedId()).isPresent())
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
   /** Returns the IDs of the members that are groups. */
-  public static Set<String> subgroupsIn(List<Membership> links) {
-    return links.stream()
-        .filter(Membership::isNested)
-        .map(Membership::member)
+  public static Set<String> subgroupIdsIn(List<Membership> memberships) {
+    return memberships.stream()
+        .filter(Membership::isMemberAGroup)
+        .map(Membership::memberId)
         .collect(Collectors.toSet());
   }
 
@@ -50,7 +50,7 @@ public record Membership(String group, String member, boolean isNested) {
    * subgroup, and otherwise the containing group.
    */
   public String storingGroupId() {
-    return isNested ? member : group;
+    return isMemberAGroup ? memberId : groupId;
   }
 
   /**
@@ -58,12 +58,14 @@ public record Membership(String group, String member, boolean isNested) {
    * or the member entity.
    */
   public String referencedId() {
-    return isNested ? group : member;
+    return isMemberAGroup ? groupId : memberId;
   }
 
   /** Returns this membership with its group and member IDs replaced, where the map has them. */
-  public Membership withIds(Map<String, String> ids) {
+  public Membership withIds(Map<String, String> idReplacements) {
     return new Membership(
-        ids.getOrDefault(group, group), ids.getOrDefault(member, member), isNested);
+        idReplacements.getOrDefault(groupId, groupId),
+        idReplacements.getOrDefault(memberId, memberId),
+        isMemberAGroup);
   }
 }

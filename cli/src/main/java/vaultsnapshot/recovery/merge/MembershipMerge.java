@@ -38,12 +38,12 @@ final class MembershipMerge {
    * merged parent IDs. Both are applied once at the end, because a group can have thousands of
    * members.
    */
-  private final Map<String, Set<String>> members = new HashMap<>();
+  private final Map<String, Set<String>> memberIdsByGroup = new HashMap<>();
 
-  private final Map<String, Set<String>> parents = new HashMap<>();
+  private final Map<String, Set<String>> parentIdsByGroup = new HashMap<>();
 
   /** The memberships in the running cluster, except those that the merge removes. */
-  private final Set<Membership> staying;
+  private final Set<Membership> remainingMemberships;
 
   MembershipMerge(
       IdentityDraft draft,
@@ -54,29 +54,33 @@ final class MembershipMerge {
     this.selection = selection;
     this.mode = mode;
     this.isDenyingPolicy = isDenyingPolicy;
-    this.staying = Membership.allIn(draft.now);
+    this.remainingMemberships = Membership.allIn(draft.now);
   }
 
   void run() {
-    Set<Membership> from = Membership.allIn(draft.before);
-    Set<Membership> to = Membership.allIn(draft.after);
-    Set<Membership> now = new LinkedHashSet<>(staying);
+    Set<Membership> membershipsBefore = Membership.allIn(draft.before);
+    Set<Membership> membershipsAfter = Membership.allIn(draft.after);
+    Set<Membership> membershipsNow = new LinkedHashSet<>(remainingMemberships);
     forgetDeletedParents();
-    for (Membership link : now) {
-      if (draft.options.overwrites() && to.contains(link) && !from.contains(link)) {
-        revertAddition(link);
+    for (Membership membership : membershipsNow) {
+      if (draft.options.overwritesExisting()
+          && membershipsAfter.contains(membership)
+          && !membershipsBefore.contains(membership)) {
+        revertAddition(membership);
       }
     }
-    for (Membership link : from) {
-      if (!to.contains(link) && !now.contains(link)) {
-        revertRemoval(link);
+    for (Membership membership : membershipsBefore) {
+      if (!membershipsAfter.contains(membership) && !membershipsNow.contains(membership)) {
+        revertRemoval(membership);
       }
     }
     // What a group denies depends on its merged parents, so these come last.
-    keepDenials(now.stream().filter(this::isRemovedFromNewIdentity).toList());
+    keepDenyingMemberships(membershipsNow.stream().filter(this::isRemovedFromNewIdentity).toList());
 
-    members.forEach((group, ids) -> draft.change(group, each -> each.withMembers(ids)));
-    parents.forEach((group, ids) -> draft.change(group, each -> each.withParents(ids)));
+    memberIdsByGroup.forEach(
+        (group, ids) -> draft.updateIfPresent(group, each -> each.withMemberIds(ids)));
+    parentIdsByGroup.forEach(
+        (group, ids) -> draft.updateIfPresent(group, each -> each.withParentIds(ids)));
   }
 
   /**
@@ -86,36 +90,36 @@ final class MembershipMerge {
    */
   private void forgetDeletedParents() {
     for (Identity group : draft.now.all()) {
-      for (String parent : group.parents()) {
+      for (String parent : group.parentIds()) {
         if (draft.now.get(parent).isEmpty()
             && draft.get(parent).isPresent()
             && !draft.isRemoved(group.id())) {
-          linksOf(new Membership(parent, group.id(), true)).remove(parent);
+          editableIdsFor(new Membership(parent, group.id(), true)).remove(parent);
         }
       }
     }
   }
 
   /** Removes a membership that the incident has added. */
-  private void revertAddition(Membership link) {
-    String storingId = link.storingGroupId();
-    String referencedId = link.referencedId();
-    if (staysInAddedGroup(link) || draft.isRemoved(storingId)) {
+  private void revertAddition(Membership membership) {
+    String storingId = membership.storingGroupId();
+    String referencedId = membership.referencedId();
+    if (isKeptWithAddedGroup(membership) || draft.isRemoved(storingId)) {
       return;
     }
-    boolean isChosen =
+    boolean isSelected =
         wants(storingId)
-            || (existedBefore(link.group()) && wants(link.group()))
+            || (existedBefore(membership.groupId()) && wants(membership.groupId()))
             || draft.isRemoved(referencedId);
-    if (!isChosen || selection.excludes(draft.refOf(storingId))) {
+    if (!isSelected || selection.excludes(draft.refOf(storingId))) {
       return;
     }
 
     if (isExcludedOrUnwritable(referencedId)) {
       reportLeftOut(storingId, referencedId);
     } else {
-      linksOf(link).remove(referencedId);
-      staying.remove(link);
+      editableIdsFor(membership).remove(referencedId);
+      remainingMemberships.remove(membership);
     }
   }
 
@@ -123,34 +127,34 @@ final class MembershipMerge {
    * Returns whether a membership is part of a group that the incident added. Such a group is kept,
    * and so are its member entities and its added subgroups.
    */
-  private boolean staysInAddedGroup(Membership link) {
-    return !existedBefore(link.group())
-        && !existedBefore(link.storingGroupId())
-        && !isDroppedWithRemovedIdentity(link);
+  private boolean isKeptWithAddedGroup(Membership membership) {
+    return !existedBefore(membership.groupId())
+        && !existedBefore(membership.storingGroupId())
+        && !isDroppedWithRemovedIdentity(membership);
   }
 
   /**
    * Returns whether an added group loses a membership, because the merge removes the referenced
    * side. That happens only if the incident is an earlier {@code recover} or {@code undo}.
    */
-  private boolean isDroppedWithRemovedIdentity(Membership link) {
-    if (!mode.revertsEarlierRun() || !draft.isRemoved(link.referencedId())) {
+  private boolean isDroppedWithRemovedIdentity(Membership membership) {
+    if (!mode.revertsEarlierRun() || !draft.isRemoved(membership.referencedId())) {
       return false;
     }
-    if (!link.isNested()) {
+    if (!membership.isMemberAGroup()) {
       return true;
     }
     // A subgroup never leaves a parent with a denying policy. The plan then refuses to remove the
     // parent.
-    List<Identity> parent = draft.now.get(link.group()).stream().toList();
+    List<Identity> parent = draft.now.get(membership.groupId()).stream().toList();
     return draft.now.policiesOfGroups(parent).stream().noneMatch(isDenyingPolicy);
   }
 
   /** Returns whether the merge removes a current membership, but keeps its new member or group. */
-  private boolean isRemovedFromNewIdentity(Membership link) {
-    return !staying.contains(link)
-        && !draft.isRemoved(link.referencedId())
-        && (isAddedAndKept(link.member()) || isAddedAndKept(link.group()));
+  private boolean isRemovedFromNewIdentity(Membership membership) {
+    return !remainingMemberships.contains(membership)
+        && !draft.isRemoved(membership.referencedId())
+        && (isAddedAndKept(membership.memberId()) || isAddedAndKept(membership.groupId()));
   }
 
   private boolean existedBefore(String id) {
@@ -168,16 +172,16 @@ final class MembershipMerge {
    *
    * <p>This repeats, because a kept parent passes its denial to the groups below it.
    */
-  private void keepDenials(List<Membership> removed) {
-    List<Membership> stillRemoved = new ArrayList<>(removed);
+  private void keepDenyingMemberships(List<Membership> removedMemberships) {
+    List<Membership> stillRemoved = new ArrayList<>(removedMemberships);
     boolean keptAny = true;
     while (keptAny) {
       keptAny = false;
-      for (Iterator<Membership> links = stillRemoved.iterator(); links.hasNext(); ) {
-        Membership link = links.next();
-        if (imposesDenial(link) && !wouldFormCycle(link)) {
-          keepInDenyingGroup(link);
-          links.remove();
+      for (Iterator<Membership> iterator = stillRemoved.iterator(); iterator.hasNext(); ) {
+        Membership membership = iterator.next();
+        if (imposesDenial(membership) && !wouldFormCycle(membership)) {
+          keepInDenyingGroup(membership);
+          iterator.remove();
           keptAny = true;
         }
       }
@@ -185,55 +189,57 @@ final class MembershipMerge {
   }
 
   /** Returns whether the member would lose a denying policy without this membership. */
-  private boolean imposesDenial(Membership link) {
-    Set<PolicyName> lost = policiesWithInherited(link.group());
-    if (!isAddedAndKept(link.member())) {
+  private boolean imposesDenial(Membership membership) {
+    Set<PolicyName> lostPolicies = effectivePoliciesOf(membership.groupId());
+    if (!isAddedAndKept(membership.memberId())) {
       // An old subgroup must not keep a new parent's grants for a denial that it has anyway.
-      lost.removeAll(policiesWithInherited(link.member()));
+      lostPolicies.removeAll(effectivePoliciesOf(membership.memberId()));
     }
-    return lost.stream().anyMatch(isDenyingPolicy);
+    return lostPolicies.stream().anyMatch(isDenyingPolicy);
   }
 
-  private void keepInDenyingGroup(Membership link) {
-    linksOf(link).add(link.referencedId());
+  private void keepInDenyingGroup(Membership membership) {
+    editableIdsFor(membership).add(membership.referencedId());
     draft.reportUnreverted(
-        link.member(),
+        membership.memberId(),
         MergeSkipReason.KEPT_IN_DENYING_GROUP,
-        List.of(draft.refOf(link.group()).path().text()));
+        List.of(draft.refOf(membership.groupId()).path().text()));
   }
 
   /**
    * Restores a membership that the incident has removed. This includes the memberships of a deleted
    * entity or group that is being recovered.
    */
-  private void revertRemoval(Membership link) {
-    if (isChosenAndExists(link.storingGroupId())) {
-      revertRemovalFor(link, link.storingGroupId(), link.referencedId());
-    } else if (isChosenAndExists(link.referencedId())) {
-      revertRemovalFor(link, link.referencedId(), link.storingGroupId());
+  private void revertRemoval(Membership membership) {
+    if (isSelectedAndWillExist(membership.storingGroupId())) {
+      revertRemovalFor(membership, membership.storingGroupId(), membership.referencedId());
+    } else if (isSelectedAndWillExist(membership.referencedId())) {
+      revertRemovalFor(membership, membership.referencedId(), membership.storingGroupId());
     }
   }
 
-  private void revertRemovalFor(Membership link, String selectedId, String oppositeId) {
+  private void revertRemovalFor(Membership membership, String selectedId, String oppositeId) {
     if (draft.get(oppositeId).isEmpty() || isExcludedOrUnwritable(oppositeId)) {
-      reportUnavailableSide(link, selectedId, oppositeId);
+      reportUnavailableSide(membership, selectedId, oppositeId);
       return;
     }
     boolean isRequested =
-        (isPartOf(link, selectedId) && draft.options.overwrites())
+        (isPartOf(membership, selectedId) && draft.options.overwritesExisting())
             || selectionIncludesMemberships(selectedId)
             || selectionIncludesMemberships(oppositeId);
     if (!isRequested) {
       return;
     }
-    if (link.isNested() && wouldFormCycle(link)) {
+    if (membership.isMemberAGroup() && wouldFormCycle(membership)) {
       draft.reportUnreverted(
-          link.member(), MergeSkipReason.CYCLE, List.of(draft.currentPathOf(link.group())));
+          membership.memberId(),
+          MergeSkipReason.CYCLE,
+          List.of(draft.currentPathOf(membership.groupId())));
       return;
     }
 
-    linksOf(link).add(link.referencedId());
-    draft.forceMembershipWrite(link);
+    editableIdsFor(membership).add(membership.referencedId());
+    draft.forceWriteIfIdChanges(membership);
     if (draft.isRecreated(oppositeId)) {
       draft.reportUnreverted(
           selectedId, MergeSkipReason.LINKED_TO_COPY, List.of(draft.currentPathOf(oppositeId)));
@@ -241,14 +247,15 @@ final class MembershipMerge {
   }
 
   /** Reports a membership whose opposite side is gone, excluded or can't be written. */
-  private void reportUnavailableSide(Membership link, String selectedId, String oppositeId) {
+  private void reportUnavailableSide(Membership membership, String selectedId, String oppositeId) {
     // Another entity or group may have taken the name of a side that is gone. That doesn't matter
     // if an exclusion or a conflict already explains the missing membership.
     boolean isExplained = isExcludedOrUnwritable(oppositeId) || draft.hasFailure(oppositeId);
     Optional<Identity> namesake = isExplained ? Optional.empty() : draft.namesakeOf(oppositeId);
     if (namesake.isPresent()) {
-      reportNamesake(selectedId, link.withIds(Map.of(oppositeId, namesake.get().id())));
-    } else if (isPartOf(link, selectedId) || selectionIncludesMemberships(selectedId)) {
+      reportNamesakeIfNotLinked(
+          selectedId, membership.withIds(Map.of(oppositeId, namesake.get().id())));
+    } else if (isPartOf(membership, selectedId) || selectionIncludesMemberships(selectedId)) {
       reportLeftOut(selectedId, oppositeId);
     }
   }
@@ -258,8 +265,8 @@ final class MembershipMerge {
    * group alone. A subgroup's is part of both: Vault stores it in the subgroup, but the API shows
    * and edits it on the parent.
    */
-  private static boolean isPartOf(Membership link, String sideId) {
-    return link.isNested() || sideId.equals(link.storingGroupId());
+  private static boolean isPartOf(Membership membership, String sideId) {
+    return membership.isMemberAGroup() || sideId.equals(membership.storingGroupId());
   }
 
   /**
@@ -269,10 +276,11 @@ final class MembershipMerge {
    */
   private boolean selectionIncludesMemberships(String id) {
     return wants(id)
-        && (draft.wasDeleted(id) || (draft.isRecreated(id) && draft.options.overwrites()));
+        && (draft.wasDeletedByIncident(id)
+            || (draft.isRecreated(id) && draft.options.overwritesExisting()));
   }
 
-  private boolean isChosenAndExists(String id) {
+  private boolean isSelectedAndWillExist(String id) {
     return wants(id) && draft.get(id).isPresent();
   }
 
@@ -280,59 +288,60 @@ final class MembershipMerge {
    * Reports a membership whose group or member was replaced by a different one with the same name,
    * because only the user can decide whether it still applies.
    */
-  private void reportNamesake(String selectedId, Membership link) {
-    if (!staying.contains(link)) {
-      String namesake = selectedId.equals(link.group()) ? link.member() : link.group();
+  private void reportNamesakeIfNotLinked(String selectedId, Membership membership) {
+    if (!remainingMemberships.contains(membership)) {
+      String namesake =
+          selectedId.equals(membership.groupId()) ? membership.memberId() : membership.groupId();
       draft.reportUnreverted(
           selectedId,
           MergeSkipReason.LINK_TO_NAMESAKE,
-          Stream.of(namesake, link.group(), link.member())
+          Stream.of(namesake, membership.groupId(), membership.memberId())
               .map(id -> draft.pathOf(draft.get(id).orElseThrow().path()).text())
               .toList());
     }
   }
 
-  private void reportLeftOut(String id, String otherEnd) {
+  private void reportLeftOut(String id, String oppositeId) {
     draft.reportUnreverted(
-        id, MergeSkipReason.LINK_LEFT_OUT, List.of(draft.refOf(otherEnd).path().text()));
+        id, MergeSkipReason.LINK_LEFT_OUT, List.of(draft.refOf(oppositeId).path().text()));
   }
 
   /** Returns whether the membership's group is its member, or is directly or indirectly in it. */
-  private boolean wouldFormCycle(Membership link) {
-    return withAncestors(link.group()).contains(link.member());
+  private boolean wouldFormCycle(Membership membership) {
+    return selfAndAncestorIds(membership.groupId()).contains(membership.memberId());
   }
 
-  private Set<PolicyName> policiesWithInherited(String group) {
-    return withAncestors(group).stream()
+  private Set<PolicyName> effectivePoliciesOf(String group) {
+    return selfAndAncestorIds(group).stream()
         .flatMap(id -> draft.get(id).stream())
         .flatMap(each -> each.policies().stream())
         .map(PolicyName::new)
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  private Set<String> withAncestors(String group) {
-    Set<String> seen = new HashSet<>();
-    Deque<String> open = new ArrayDeque<>(List.of(group));
-    while (!open.isEmpty()) {
-      String id = open.remove();
-      if (seen.add(id)) {
-        open.addAll(
-            parents.containsKey(id)
-                ? parents.get(id)
-                : draft.get(id).map(Identity::parents).orElse(List.of()));
+  private Set<String> selfAndAncestorIds(String group) {
+    Set<String> visitedIds = new HashSet<>();
+    Deque<String> pendingIds = new ArrayDeque<>(List.of(group));
+    while (!pendingIds.isEmpty()) {
+      String id = pendingIds.remove();
+      if (visitedIds.add(id)) {
+        pendingIds.addAll(
+            parentIdsByGroup.containsKey(id)
+                ? parentIdsByGroup.get(id)
+                : draft.get(id).map(Identity::parentIds).orElse(List.of()));
       }
     }
-    return seen;
+    return visitedIds;
   }
 
   /** Returns the mutable set of parent or member IDs in the group that stores this membership. */
-  private Set<String> linksOf(Membership link) {
-    Function<Identity, List<String>> stored =
-        link.isNested() ? Identity::parents : Identity::members;
-    return (link.isNested() ? parents : members)
+  private Set<String> editableIdsFor(Membership membership) {
+    Function<Identity, List<String>> storedIdsOf =
+        membership.isMemberAGroup() ? Identity::parentIds : Identity::memberIds;
+    return (membership.isMemberAGroup() ? parentIdsByGroup : memberIdsByGroup)
         .computeIfAbsent(
-            link.storingGroupId(),
-            id -> new LinkedHashSet<>(stored.apply(draft.get(id).orElseThrow())));
+            membership.storingGroupId(),
+            id -> new LinkedHashSet<>(storedIdsOf.apply(draft.get(id).orElseThrow())));
   }
 
   private boolean wants(String id) {

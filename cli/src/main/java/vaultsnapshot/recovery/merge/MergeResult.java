@@ -21,7 +21,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * <p>Items that the incident added are kept. An item that the incident deleted and recreated is
  * replaced by the original, unless it was edited afterwards.
  */
-public record MergeResult(List<WantedWrite> wantedWrites, List<UnrevertedChange> unreverted) {
+public record MergeResult(
+    List<WantedWrite> wantedWrites, List<UnrevertedChange> unrevertedChanges) {
   static final MergeResult NOTHING = new MergeResult(List.of(), List.of());
 
   /**
@@ -29,30 +30,30 @@ public record MergeResult(List<WantedWrite> wantedWrites, List<UnrevertedChange>
    * incident, after it, and now.
    */
   public static MergeResult of(ThreeStates states, UndoSelection selection) {
-    MergeResult mounts = new MountMerge(states, selection).run();
+    MergeResult mountResult = new MountMerge(states, selection).run();
     // A quota or alias can only be reverted if its mount exists afterwards, so collect the mounts
     // that are recovered.
     Set<String> recoveredMountUuids =
-        mounts.wantedWrites().stream()
+        mountResult.wantedWrites().stream()
             .filter(WantedWrite.WholeMount.class::isInstance)
             .map(mount -> mount.item().id())
             .collect(Collectors.toSet());
-    MergeResult items = new ItemMerge(states, selection).run();
+    MergeResult itemResult = new ItemMerge(states, selection).run();
     DenyingPolicies denyingPolicies =
         states.mode.revertsEarlierRun()
-            ? DenyingPolicies.afterWrites(items, states.now)
+            ? DenyingPolicies.afterWrites(itemResult, states.now)
             : DenyingPolicies.NONE;
     return join(Stream.of(
-            mounts,
+            mountResult,
             new SettingsMerge(states, selection).run(),
             new QuotaMerge(states, selection, recoveredMountUuids).run(),
-            items,
+            itemResult,
             new SecretMerge(states, selection).run(),
             join(
                 states.before.identities().keySet().stream()
-                    .map(prefix -> states.oldMountIn(prefix).orElseThrow())
+                    .map(prefix -> states.oldMountAtPrefix(prefix).orElseThrow())
                     .map(mount ->
-                        IdentityMerge.of(
+                        IdentityMerge.merge(
                                 states,
                                 mount,
                                 selection,
@@ -64,18 +65,19 @@ public record MergeResult(List<WantedWrite> wantedWrites, List<UnrevertedChange>
   }
 
   private MergeResult withOneEntryPerDeletedNamespace() {
-    Set<FullPath> named =
-        unreverted.stream()
+    Set<FullPath> deletedNamespaces =
+        unrevertedChanges.stream()
             .filter(
                 unrevertedChange -> unrevertedChange.reason() == MergeSkipReason.NAMESPACE_DELETED)
             .flatMap(namespace -> namespace.details().stream())
             .map(FullPath::new)
             .collect(Collectors.toSet());
-    List<UnrevertedChange> rest = new ArrayList<>(unreverted);
-    rest.removeIf(unrevertedChange ->
+    List<UnrevertedChange> remainingChanges = new ArrayList<>(unrevertedChanges);
+    remainingChanges.removeIf(unrevertedChange ->
         unrevertedChange.reason() == MergeSkipReason.NAMESPACE_DELETED
-            && unrevertedChange.item().path().selfAndParents().stream().anyMatch(named::contains));
-    return new MergeResult(wantedWrites, List.copyOf(rest));
+            && unrevertedChange.item().path().selfAndParents().stream()
+                .anyMatch(deletedNamespaces::contains));
+    return new MergeResult(wantedWrites, List.copyOf(remainingChanges));
   }
 
   /**
@@ -83,11 +85,11 @@ public record MergeResult(List<WantedWrite> wantedWrites, List<UnrevertedChange>
    * writes between the two snapshots were all outside the time window that the user gave. Those
    * writes aren't part of the incident. A deleted secret remains a conflict.
    */
-  public MergeResult downgradingEditsOutsideWindow(
+  public MergeResult withOutsideWindowEditsAsNotes(
       ThreeStates states, Map<FullPath, WriteTimes> writeTimes) {
     return new MergeResult(
         wantedWrites,
-        unreverted.stream()
+        unrevertedChanges.stream()
             .map(unrevertedChange -> {
               WriteTimes times =
                   writeTimes.getOrDefault(unrevertedChange.item().path(), WriteTimes.UNKNOWN);
@@ -98,7 +100,7 @@ public record MergeResult(List<WantedWrite> wantedWrites, List<UnrevertedChange>
                   ? new UnrevertedChange(
                       unrevertedChange.item(),
                       MergeSkipReason.EDITED_OUTSIDE,
-                      times.all().stream()
+                      times.instants().stream()
                           .map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString())
                           .toList())
                   : unrevertedChange;
@@ -107,17 +109,17 @@ public record MergeResult(List<WantedWrite> wantedWrites, List<UnrevertedChange>
   }
 
   private static boolean hasValue(ClusterState state, ItemRef secret) {
-    return state.secret(secret.id()).flatMap(SecretState::hash).isPresent();
+    return state.secret(secret.id()).flatMap(SecretState::valueHash).isPresent();
   }
 
   public static MergeResult join(Stream<MergeResult> parts) {
-    List<WantedWrite> wanted = new ArrayList<>();
+    List<WantedWrite> wantedWrites = new ArrayList<>();
     List<UnrevertedChange> unreverted = new ArrayList<>();
     parts.forEachOrdered(part -> {
-      wanted.addAll(part.wantedWrites);
-      unreverted.addAll(part.unreverted);
+      wantedWrites.addAll(part.wantedWrites);
+      unreverted.addAll(part.unrevertedChanges);
     });
-    return new MergeResult(List.copyOf(wanted), List.copyOf(unreverted));
+    return new MergeResult(List.copyOf(wantedWrites), List.copyOf(unreverted));
   }
 
   static MergeResult ofWrite(WantedWrite write) {
@@ -132,17 +134,17 @@ public record MergeResult(List<WantedWrite> wantedWrites, List<UnrevertedChange>
   /** Returns the write and the conflicts that follow from the merge of an item's fields. */
   static MergeResult ofFields(ItemRef item, FieldMerge.Result result, Supplier<WantedWrite> write) {
     return (result.needsWrite() ? ofWrite(write.get()) : NOTHING)
-        .withUnrevertedIfAny(item, MergeSkipReason.EDITED_LATER, apiNames(result.conflicts()))
+        .withUnrevertedIfAny(item, MergeSkipReason.EDITED_LATER, planNames(result.conflicts()))
         .withUnrevertedIfAny(
-            item, MergeSkipReason.EDITED_BESIDE, apiNames(result.laterEditsInSameUnit()))
+            item, MergeSkipReason.EDITED_BESIDE, planNames(result.laterEditsInSameUnit()))
         .withUnrevertedIfAny(
-            item, MergeSkipReason.BOUND_TO_PASSWORD, apiNames(result.boundToPassword()))
+            item, MergeSkipReason.BOUND_TO_PASSWORD, planNames(result.fieldsBoundToPassword()))
         .withUnrevertedIfAny(
-            item, MergeSkipReason.BOUND_TO_SETTINGS, apiNames(result.boundToSettings()));
+            item, MergeSkipReason.BOUND_TO_SETTINGS, planNames(result.settingsBlockingPolicies()));
   }
 
-  static List<String> apiNames(List<String> fields) {
-    return fields.stream().map(FieldRules::planName).toList();
+  static List<String> planNames(List<String> fields) {
+    return fields.stream().map(FieldRules::planFieldName).toList();
   }
 
   /**
@@ -150,16 +152,19 @@ public record MergeResult(List<WantedWrite> wantedWrites, List<UnrevertedChange>
    * returns this merge unchanged.
    */
   MergeResult withUnrevertedIfAny(ItemRef item, MergeSkipReason reason, List<String> details) {
-    return details.isEmpty() ? this : plus(List.of(new UnrevertedChange(item, reason, details)));
+    return details.isEmpty()
+        ? this
+        : withUnreverted(List.of(new UnrevertedChange(item, reason, details)));
   }
 
-  public MergeResult plus(List<UnrevertedChange> others) {
+  public MergeResult withUnreverted(List<UnrevertedChange> moreChanges) {
     return new MergeResult(
-        wantedWrites, Stream.concat(unreverted.stream(), others.stream()).toList());
+        wantedWrites, Stream.concat(unrevertedChanges.stream(), moreChanges.stream()).toList());
   }
 
   /** Returns whether nothing is left to write, and no unreverted change counts as a failure. */
   public boolean isDone() {
-    return wantedWrites.isEmpty() && unreverted.stream().noneMatch(UnrevertedChange::isFailure);
+    return wantedWrites.isEmpty()
+        && unrevertedChanges.stream().noneMatch(UnrevertedChange::isFailure);
   }
 }

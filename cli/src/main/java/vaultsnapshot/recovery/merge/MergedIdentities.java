@@ -11,31 +11,31 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 /**
  * The result of merging the entities and groups of a namespace.
  *
- * @param afterwards all entities and groups as they will be after the merge's writes
- * @param recreatedIds maps the ID of each deleted entity or group to the ID of the recreated copy
- *     that is accepted in its place
- * @param replacedBy maps the ID of each entity or group that the merge removes to the ID of the
- *     original that replaces it
+ * @param identitiesAfterMerge all entities and groups as they will be after the merge's writes
+ * @param recreatedIdByOriginalId maps the ID of each deleted entity or group to the ID of the
+ *     recreated copy that is accepted in its place
+ * @param originalIdByRemovedId maps the ID of each entity or group that the merge removes to the ID
+ *     of the original that replaces it
  */
 public record MergedIdentities(
     MergeResult mergeResult,
-    IdentityStore afterwards,
-    Map<String, String> recreatedIds,
-    Map<String, String> replacedBy) {
+    IdentityStore identitiesAfterMerge,
+    Map<String, String> recreatedIdByOriginalId,
+    Map<String, String> originalIdByRemovedId) {
   /**
    * Returns the ID under which an entity or group from the snapshot is merged: that of its
    * recreated copy if it has one, and otherwise its own.
    */
-  public String idOf(Identity original) {
-    return recreatedIds.getOrDefault(original.id(), original.id());
+  public String idAfterMerge(Identity original) {
+    return recreatedIdByOriginalId.getOrDefault(original.id(), original.id());
   }
 
   /**
    * Returns an entity or group from the snapshot, or its recreated copy, as it will be after the
    * merge. The result is empty if neither will exist.
    */
-  public Optional<Identity> resultOf(Identity original) {
-    return afterwards.get(idOf(original));
+  public Optional<Identity> identityAfterMerge(Identity original) {
+    return identitiesAfterMerge.get(idAfterMerge(original));
   }
 
   public List<WantedWrite.EntityOrGroup> writes() {
@@ -50,7 +50,7 @@ public record MergedIdentities(
     return writes().stream()
         .collect(
             Collectors.groupingBy(
-                write -> replacedBy.getOrDefault(write.item().id(), write.item().id()),
+                write -> originalIdByRemovedId.getOrDefault(write.item().id(), write.item().id()),
                 HashMap::new,
                 Collectors.toList()));
   }

@@ -37,31 +37,31 @@ public final class MountMerge {
   }
 
   MergeResult run() {
-    List<MergeResult> parts = new ArrayList<>();
-    List<MountState> deleted = new ArrayList<>();
+    List<MergeResult> results = new ArrayList<>();
+    List<MountState> deletedMounts = new ArrayList<>();
     for (MountState old : states.before.mounts().values()) {
       boolean isGone =
           states.after.mount(old.uuid()).isEmpty() && states.now.mount(old.uuid()).isEmpty();
       if (old.mount().entry().existsInEveryNamespace()) {
         continue;
       }
-      if (isGone && wantsAnyOf(old)) {
-        deleted.add(old);
-      } else if (!isGone && wantsAnyOf(old)) {
-        parts.add(mergePath(old));
+      if (isGone && isSelected(old)) {
+        deletedMounts.add(old);
+      } else if (!isGone && isSelected(old)) {
+        results.add(planMoveBack(old));
       }
     }
-    parts.add(dropBlockedMoves());
-    moves.values().forEach(move -> parts.add(MergeResult.ofWrite(move)));
-    deleted.forEach(old -> parts.add(revertDeletion(old)));
-    return MergeResult.join(parts.stream());
+    results.add(dropBlockedMoves());
+    moves.values().forEach(move -> results.add(MergeResult.ofWrite(move)));
+    deletedMounts.forEach(old -> results.add(revertDeletion(old)));
+    return MergeResult.join(results.stream());
   }
 
   /**
    * Returns whether the user's selection includes a mount. Selecting an item also selects its mount
    * if the incident deleted that mount, but not if it only moved it.
    */
-  private boolean wantsAnyOf(MountState old) {
+  private boolean isSelected(MountState old) {
     ItemRef item = refOf(old);
     return selection.wants(item)
         || (states.after.mount(old.uuid()).isEmpty()
@@ -74,20 +74,22 @@ public final class MountMerge {
         .withAlternativePath(states.after.mount(old.uuid()).map(MountState::path));
   }
 
-  private MergeResult mergePath(MountState old) {
+  private MergeResult planMoveBack(MountState old) {
     ItemRef item = refOf(old);
     Optional<FullPath> after = states.after.mount(old.uuid()).map(MountState::path);
     Optional<MountState> now = states.now.mount(old.uuid());
-    Optional<FullPath> current = now.map(MountState::path);
-    boolean isWaiting = current.equals(Optional.of(atTemporaryPath(old.mount()).path()));
+    Optional<FullPath> currentPath = now.map(MountState::path);
+    boolean isAtTemporaryPath =
+        currentPath.equals(Optional.of(atTemporaryPath(old.mount()).path()));
     boolean wasMoved = after.filter(path -> !path.equals(old.path())).isPresent();
-    if ((!wasMoved && !(isWaiting && after.isEmpty())) || current.equals(Optional.of(old.path()))) {
+    if ((!wasMoved && !(isAtTemporaryPath && after.isEmpty()))
+        || currentPath.equals(Optional.of(old.path()))) {
       return MergeResult.NOTHING;
     }
     if (now.isEmpty()) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER);
     }
-    if (!current.equals(after) && !isWaiting) {
+    if (!currentPath.equals(after) && !isAtTemporaryPath) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.EDITED_LATER, "path");
     }
     if (!states.now.hasNamespaceOf(old)) {
@@ -103,13 +105,13 @@ public final class MountMerge {
    */
   private MergeResult dropBlockedMoves() {
     for (WantedWrite.Move move : moves.values()) {
-      Optional<FullPath> blocker = findBlocker(move.original(), Optional.empty());
-      if (blocker.isPresent()) {
+      Optional<FullPath> blockingPath = findBlockingPath(move.original(), Optional.empty());
+      if (blockingPath.isPresent()) {
         moves.remove(move.item().id());
         return MergeResult.join(
             Stream.of(
                 MergeResult.ofUnreverted(
-                    move.item(), MergeSkipReason.NAME_TAKEN, blocker.get().text()),
+                    move.item(), MergeSkipReason.NAME_TAKEN, blockingPath.get().text()),
                 dropBlockedMoves()));
       }
     }
@@ -133,15 +135,16 @@ public final class MountMerge {
       return MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);
     }
     if (successor.isPresent() && hasLaterWork(successor.get())) {
-      return leaveToSuccessor(item, old, successor.get());
+      return editedSuccessorConflict(item, old, successor.get());
     }
-    Optional<FullPath> blocker = findBlocker(old.mount(), successor);
-    if (blocker.isPresent()) {
-      return MergeResult.ofUnreverted(item, MergeSkipReason.NAME_TAKEN, blocker.get().text());
+    Optional<FullPath> blockingPath = findBlockingPath(old.mount(), successor);
+    if (blockingPath.isPresent()) {
+      return MergeResult.ofUnreverted(item, MergeSkipReason.NAME_TAKEN, blockingPath.get().text());
     }
-    boolean waits =
+    boolean waitsForMove =
         mountsOverlapping(old.path()).anyMatch(other -> moves.containsKey(other.uuid()));
-    return MergeResult.ofWrite(new WantedWrite.WholeMount(item, old.mount(), successor, waits));
+    return MergeResult.ofWrite(
+        new WantedWrite.WholeMount(item, old.mount(), successor, waitsForMove));
   }
 
   /**
@@ -162,15 +165,16 @@ public final class MountMerge {
    * mount aside deletes nothing, but clients would read the old values again.
    */
   private static boolean hasLaterWork(MountState successor) {
-    return !successor.isNewAndEmpty() && !successor.laterChanges().isEmpty();
+    return !successor.isNewAndEmpty() && !successor.pathsChangedLater().isEmpty();
   }
 
-  private static MergeResult leaveToSuccessor(ItemRef item, MountState old, MountState successor) {
+  private static MergeResult editedSuccessorConflict(
+      ItemRef item, MountState old, MountState successor) {
     boolean areBothKv = isKv(old) && isKv(successor);
     return MergeResult.NOTHING.withUnrevertedIfAny(
         item,
         areBothKv ? MergeSkipReason.NEW_KV_MOUNT_EDITED : MergeSkipReason.NEW_MOUNT_EDITED,
-        successor.laterChanges().stream().map(FullPath::text).toList());
+        successor.pathsChangedLater().stream().map(FullPath::text).toList());
   }
 
   private static boolean isKv(MountState state) {
@@ -181,7 +185,8 @@ public final class MountMerge {
    * Returns the path of a mount or namespace that will stay where it is, and that conflicts with
    * the original mount's path.
    */
-  private Optional<FullPath> findBlocker(NamespacedMount original, Optional<MountState> successor) {
+  private Optional<FullPath> findBlockingPath(
+      NamespacedMount original, Optional<MountState> successor) {
     Stream<FullPath> mounts =
         mountsOverlapping(original.path())
             .filter(other -> !moves.containsKey(other.uuid()))

@@ -10,14 +10,14 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * @param storagePrefix the mount's storage prefix
  * @param isNewAndEmpty whether the mount was enabled after the snapshot from before the incident,
  *     and contains no data
- * @param laterChanges the items that were written or deleted after the incident. They are only
+ * @param pathsChangedLater the items that were written or deleted after the incident. They are only
  *     known for a current mount that could be moved aside
  */
 public record MountState(
     NamespacedMount mount,
     String storagePrefix,
     boolean isNewAndEmpty,
-    List<FullPath> laterChanges) {
+    List<FullPath> pathsChangedLater) {
   public MountState(NamespacedMount mount, String storagePrefix, boolean isNewAndEmpty) {
     this(mount, storagePrefix, isNewAndEmpty, List.of());
   }

@@ -52,15 +52,15 @@ final class QuotaMerge {
   private MergeResult merge(StoredItem old) {
     ItemRef item = ItemRef.of(old.mainPart().orElseThrow());
     Optional<MountState> oldMount = mountAtStoredPath(old, states.before);
-    Optional<JsonObject> after = fieldsIn(states.after, old);
-    Optional<JsonObject> now = fieldsIn(states.now, old);
-    JsonObject before = comparable(old, oldMount);
+    Optional<JsonObject> after = comparableFieldsIn(states.after, old);
+    Optional<JsonObject> now = comparableFieldsIn(states.now, old);
+    JsonObject before = comparableFields(old, oldMount);
     FieldRules rules = old.fieldRules();
-    if (!isChosen(item, oldMount) || isSame(rules, before, after) || isSame(rules, before, now)) {
+    if (!isSelected(item, oldMount) || isSame(rules, before, after) || isSame(rules, before, now)) {
       return MergeResult.NOTHING;
     }
-    if (oldMount.isPresent() && !existsAfterwards(oldMount.get().uuid())) {
-      return reportMissingMount(item, old, oldMount.get());
+    if (oldMount.isPresent() && !mountExistsAfterwards(oldMount.get().uuid())) {
+      return missingMountResult(item, old, oldMount.get());
     }
 
     // A quota's fields are merged as one unit, so the whole old quota is written.
@@ -77,7 +77,7 @@ final class QuotaMerge {
       return MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);
     }
     FieldMerge.Result result =
-        FieldMerge.of(rules, before, after.get(), now.get(), /* oldCredentials= */ false);
+        FieldMerge.merge(rules, before, after.get(), now.get(), /* revertsCredentials= */ false);
     return MergeResult.ofFields(item, result, () -> write);
   }
 
@@ -86,12 +86,12 @@ final class QuotaMerge {
    * incident and the quota still exists, because the quota then keeps limiting whatever the
    * incident pointed it at.
    */
-  private MergeResult reportMissingMount(ItemRef item, StoredItem old, MountState oldMount) {
-    boolean limitsAnother =
+  private MergeResult missingMountResult(ItemRef item, StoredItem old, MountState oldMount) {
+    boolean limitsAnotherMount =
         states.now.item(old.id()).isPresent() && states.after.mount(oldMount.uuid()).isPresent();
     return MergeResult.ofUnreverted(
         item,
-        limitsAnother ? MergeSkipReason.ENGINE_DISABLED : MergeSkipReason.LINK_LEFT_OUT,
+        limitsAnotherMount ? MergeSkipReason.ENGINE_DISABLED : MergeSkipReason.LINK_LEFT_OUT,
         oldMount.path().text());
   }
 
@@ -102,32 +102,34 @@ final class QuotaMerge {
    */
   private boolean losesItsMount(JsonObject fields) {
     Optional<String> mountUuid = Json.text(fields, MOUNT_UUID_FIELD);
-    return mountUuid.isPresent() && !existsAfterwards(mountUuid.get());
+    return mountUuid.isPresent() && !mountExistsAfterwards(mountUuid.get());
   }
 
   /**
    * Returns whether the user's selection includes a quota. Selecting a deleted mount, or an item in
    * it, also selects the mount's quotas.
    */
-  private boolean isChosen(ItemRef item, Optional<MountState> mount) {
-    boolean isImplied =
+  private boolean isSelected(ItemRef item, Optional<MountState> mount) {
+    boolean isSelectedThroughMount =
         mount.isPresent()
             && states.after.mount(mount.get().uuid()).isEmpty()
             && (selection.wants(ItemRef.of(mount.get().uuid(), mount.get().path()))
                 || selection.wantsPartOf(mount.get().path()));
-    return selection.wants(item) || (isImplied && !selection.excludes(item));
+    return selection.wants(item) || (isSelectedThroughMount && !selection.excludes(item));
   }
 
-  private boolean existsAfterwards(String uuid) {
+  private boolean mountExistsAfterwards(String uuid) {
     return recoveredMountUuids.contains(uuid) || states.now.mount(uuid).isPresent();
   }
 
   /** Returns the comparable fields that the old quota has in a later state, if it exists there. */
-  private Optional<JsonObject> fieldsIn(ClusterState state, StoredItem old) {
-    return state.item(old.id()).map(quota -> comparable(quota, inferMount(quota, state, old)));
+  private Optional<JsonObject> comparableFieldsIn(ClusterState state, StoredItem old) {
+    return state
+        .item(old.id())
+        .map(quota -> comparableFields(quota, inferMount(quota, state, old)));
   }
 
-  private static JsonObject comparable(StoredItem quota, Optional<MountState> mount) {
+  private static JsonObject comparableFields(StoredItem quota, Optional<MountState> mount) {
     JsonObject fields = quota.fields().deepCopy();
     if (mount.isPresent()) {
       STORED_PATH_FIELDS.forEach(fields::remove);
@@ -151,7 +153,7 @@ final class QuotaMerge {
    */
   private Optional<MountState> inferMount(StoredItem quota, ClusterState state, StoredItem old) {
     Optional<MountState> oldMount = mountAtStoredPath(old, states.before);
-    if (oldMount.isEmpty() && pathOf(quota).equals(pathOf(old))) {
+    if (oldMount.isEmpty() && storedMountPathOf(quota).equals(storedMountPathOf(old))) {
       return Optional.empty(); // The quota has no mount, or had an outdated path all along.
     }
     boolean isReportedByServer = state.quotaPaths().containsKey(quota.path());
@@ -180,32 +182,32 @@ final class QuotaMerge {
     // It was pointed at a mount that the incident then moved.
     mountAtStoredPath(quota, states.before).ifPresent(candidates::add);
     // Its stored path leads to no mount, so assume that it still has the old one.
-    if (pathOf(quota).isPresent()) {
+    if (storedMountPathOf(quota).isPresent()) {
       oldMount.ifPresent(candidates::add);
     }
     return candidates;
   }
 
   private Optional<MountState> mountReportedByServer(StoredItem quota) {
-    FullPath live = states.now.quotaPaths().getOrDefault(quota.path(), new FullPath(""));
+    FullPath reportedPath = states.now.quotaPaths().getOrDefault(quota.path(), new FullPath(""));
     return states.now.mountsNotBeingDisabled().stream()
-        .filter(mount -> mount.path().contains(live))
+        .filter(mount -> mount.path().contains(reportedPath))
         .findFirst();
   }
 
   private static boolean hasSameIdAndPath(StoredItem one, StoredItem other) {
     return Objects.equals(one.fields().get("id"), other.fields().get("id"))
-        && pathOf(one).equals(pathOf(other));
+        && storedMountPathOf(one).equals(storedMountPathOf(other));
   }
 
   private static Optional<MountState> mountAtStoredPath(StoredItem quota, ClusterState state) {
-    Optional<FullPath> path = pathOf(quota);
+    Optional<FullPath> path = storedMountPathOf(quota);
     return state.mountsNotBeingDisabled().stream()
         .filter(mount -> path.equals(Optional.of(mount.path())))
         .findFirst();
   }
 
-  private static Optional<FullPath> pathOf(StoredItem quota) {
+  private static Optional<FullPath> storedMountPathOf(StoredItem quota) {
     return Json.text(quota.fields(), "mount_path")
         .filter(path -> !path.isEmpty())
         .map(_ -> new FullPath(Quotas.mountPathOf(quota.fields())));

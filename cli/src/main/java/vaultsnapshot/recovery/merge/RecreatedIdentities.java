@@ -24,38 +24,40 @@ final class RecreatedIdentities {
   /**
    * Maps the ID of each deleted entity or group that has an exact copy to the ID of that copy.
    *
-   * @param hasMethod tests whether an alias's auth method still exists. Other aliases are ignored
-   *     in the comparison, because no copy can have them
+   * @param hasAuthMethod tests whether an alias's auth method still exists. Other aliases are
+   *     ignored in the comparison, because no copy can have them
    */
-  static Map<String, String> find(
-      IdentityStore from,
+  static Map<String, String> findIdsByOriginalId(
+      IdentityStore before,
       IdentityStore now,
       IdentityMergeOptions options,
-      Predicate<Alias> hasMethod) {
-    Map<String, String> originals = new HashMap<>();
-    for (Identity old : from.all()) {
-      now.namesakeOf(old)
-          .filter(other -> now.get(old.id()).isEmpty() && from.get(other.id()).isEmpty())
-          .filter(other -> other.kind() == old.kind())
-          .filter(other ->
+      Predicate<Alias> hasAuthMethod) {
+    Map<String, String> originalIdByRecreatedId = new HashMap<>();
+    for (Identity old : before.all()) {
+      now.findWithSameName(old)
+          .filter(namesake -> now.get(old.id()).isEmpty() && before.get(namesake.id()).isEmpty())
+          .filter(namesake -> namesake.kind() == old.kind())
+          .filter(namesake ->
               options.matchesByName()
-                  || likeness(old, hasMethod).equals(likeness(other, hasMethod)))
-          .ifPresent(recreated -> originals.put(recreated.id(), old.id()));
+                  || comparisonKey(old, hasAuthMethod)
+                      .equals(comparisonKey(namesake, hasAuthMethod)))
+          .ifPresent(recreated -> originalIdByRecreatedId.put(recreated.id(), old.id()));
     }
     if (!options.matchesByName()) {
-      dropThoseWithOtherLinks(originals, Membership.allIn(from), Membership.allIn(now));
+      dropThoseWithNewMemberships(
+          originalIdByRecreatedId, Membership.allIn(before), Membership.allIn(now));
     }
-    return originals.entrySet().stream()
+    return originalIdByRecreatedId.entrySet().stream()
         .collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey));
   }
 
-  private static List<Object> likeness(Identity identity, Predicate<Alias> hasMethod) {
+  private static List<Object> comparisonKey(Identity identity, Predicate<Alias> hasAuthMethod) {
     return List.of(
         Set.copyOf(identity.policies()),
         identity.metadata(),
         identity.isDisabled(),
         identity.aliases().stream()
-            .filter(hasMethod)
+            .filter(hasAuthMethod)
             .map(identity::loginKey)
             .collect(Collectors.toSet()));
   }
@@ -64,14 +66,14 @@ final class RecreatedIdentities {
    * Drops each candidate copy that has a membership which its original lacked. This repeats,
    * because dropping a candidate can disqualify others that share a membership with it.
    */
-  private static void dropThoseWithOtherLinks(
-      Map<String, String> originals, Set<Membership> from, Set<Membership> now) {
-    for (int before = -1; before != originals.size(); ) {
-      before = originals.size();
-      for (Membership link : now) {
-        if (!from.contains(link.withIds(originals))) {
-          originals.remove(link.group());
-          originals.remove(link.member());
+  private static void dropThoseWithNewMemberships(
+      Map<String, String> originalIdByRecreatedId, Set<Membership> before, Set<Membership> now) {
+    for (int previousCount = -1; previousCount != originalIdByRecreatedId.size(); ) {
+      previousCount = originalIdByRecreatedId.size();
+      for (Membership membership : now) {
+        if (!before.contains(membership.withIds(originalIdByRecreatedId))) {
+          originalIdByRecreatedId.remove(membership.groupId());
+          originalIdByRecreatedId.remove(membership.memberId());
         }
       }
     }

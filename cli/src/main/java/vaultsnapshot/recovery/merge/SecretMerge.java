@@ -37,39 +37,44 @@ final class SecretMerge {
                 states
                     .after
                     .mount(old.engineUuid())
-                    .map(moved -> moved.path().resolve(old.name())));
-    Optional<SecretState> to = states.after.secret(id);
+                    .map(engineAfter -> engineAfter.path().resolve(old.name())));
+    Optional<SecretState> maybeAfter = states.after.secret(id);
     Optional<SecretState> now = states.now.secret(id);
-    if (!states.isChosen(selection, engine, item)) {
+    if (!states.isSelected(selection, engine, item)) {
       return MergeResult.NOTHING;
     }
     boolean wasSoftDeleted = !hasValue(old) && old.version() > 0;
-    if (wasSoftDeleted && to.isEmpty()) {
+    if (wasSoftDeleted && maybeAfter.isEmpty()) {
       // The secret was already soft-deleted before the incident. That may have been intended, so it
       // isn't recovered.
       return states.isMountRecovered(engine)
           ? MergeResult.NOTHING
           : MergeResult.ofUnreverted(item, MergeSkipReason.ALREADY_DELETED);
     }
-    if (to.isEmpty()) {
-      return states.inMount(engine, item, current -> revertDeletion(item, current, old, now));
+    if (maybeAfter.isEmpty()) {
+      return states.mergeInCurrentMount(
+          engine, item, current -> revertDeletion(item, current, old, now));
     }
 
-    SecretState after = to.get();
-    MergeResult merge = MergeResult.NOTHING;
+    SecretState after = maybeAfter.get();
+    MergeResult mergeResult = MergeResult.NOTHING;
     if (wasEdited(old, after)) {
-      merge = states.inMount(engine, item, current -> revertEdit(item, current, old, after, now));
+      mergeResult =
+          states.mergeInCurrentMount(
+              engine, item, current -> revertEdit(item, current, old, after, now));
     }
     if (after.hasExpiredSince(old)) {
-      merge = merge.plus(List.of(new UnrevertedChange(item, MergeSkipReason.EXPIRED, List.of())));
+      mergeResult =
+          mergeResult.withUnreverted(
+              List.of(new UnrevertedChange(item, MergeSkipReason.EXPIRED, List.of())));
     }
-    return merge.withUnrevertedIfAny(
+    return mergeResult.withUnrevertedIfAny(
         item, MergeSkipReason.DESTROYED_VERSIONS, earlierVersionsDestroyed(old, after));
   }
 
   private static boolean wasEdited(SecretState old, SecretState after) {
     return wasScheduledForDeletion(old, after)
-        || !SecretState.FIELDS.differingFields(old.fields(), after.fields()).isEmpty();
+        || !SecretState.FIELD_RULES.differingFields(old.fields(), after.fields()).isEmpty();
   }
 
   /**
@@ -96,7 +101,8 @@ final class SecretMerge {
     }
     FieldMerge.Result result = mergeFields(old.fields(), Json.of(), now.get());
     return result.conflicts().isEmpty()
-        ? MergeResult.ofFields(item, result, () -> write(item, engine, old, now.get(), result))
+        ? MergeResult.ofFields(
+            item, result, () -> wantedWrite(item, engine, old, now.get(), result))
         : MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);
   }
 
@@ -120,11 +126,11 @@ final class SecretMerge {
     if (hadNoValueBeforeRun && !result.conflicts().isEmpty()) {
       // The advice for an ordinary conflict is another undo. That wouldn't help here, because undo
       // counts a revived secret as added, and keeps it.
-      MergeResult merge =
+      MergeResult mergeResult =
           result.needsWrite()
-              ? MergeResult.ofWrite(write(item, engine, old, now, result))
+              ? MergeResult.ofWrite(wantedWrite(item, engine, old, now, result))
               : MergeResult.NOTHING;
-      return merge.withUnrevertedIfAny(
+      return mergeResult.withUnrevertedIfAny(
           item, MergeSkipReason.METADATA_EDITED_AFTER_RUN, result.conflicts());
     }
 
@@ -144,7 +150,7 @@ final class SecretMerge {
               item, engine, current, old, /* revertsValue= */ true, withoutValue(result.fields()));
       return MergeResult.ofFields(item, result.withForcedWrite(), () -> newVersion);
     }
-    return MergeResult.ofFields(item, result, () -> write(item, engine, old, now, result));
+    return MergeResult.ofFields(item, result, () -> wantedWrite(item, engine, old, now, result));
   }
 
   private FieldMerge.Result mergeEditedFields(SecretState old, SecretState after, SecretState now) {
@@ -152,11 +158,11 @@ final class SecretMerge {
       // Merge only the metadata: an added value is kept, and an expired one isn't brought back.
       return mergeFields(withoutValue(old.fields()), withoutValue(after.fields()), now);
     }
-    boolean hasRunsVersionExpired =
+    boolean hasVersionFromRunExpired =
         states.mode.revertsEarlierRun()
             && after.version() != old.version()
             && now.hasExpiredSince(after);
-    if (hasRunsVersionExpired) {
+    if (hasVersionFromRunExpired) {
       // Nobody deleted the value, so merge as if the run had left none. That avoids a conflict.
       return mergeFields(old.fields(), withoutValue(after.fields()), now);
     }
@@ -165,8 +171,8 @@ final class SecretMerge {
 
   private static FieldMerge.Result mergeFields(
       JsonObject before, JsonObject after, SecretState now) {
-    return FieldMerge.of(
-        SecretState.FIELDS, before, after, now.fields(), /* oldCredentials= */ false);
+    return FieldMerge.merge(
+        SecretState.FIELD_RULES, before, after, now.fields(), /* revertsCredentials= */ false);
   }
 
   /**
@@ -178,19 +184,19 @@ final class SecretMerge {
   }
 
   private static boolean hasSameCurrentVersion(SecretState one, SecretState other) {
-    return one.writtenAt().equals(other.writtenAt()) && one.hash().equals(other.hash());
+    return one.writtenAt().equals(other.writtenAt()) && one.valueHash().equals(other.valueHash());
   }
 
   /** Returns whether the secret has a newest version, and that version isn't deleted. */
   private static boolean hasValue(SecretState secret) {
-    return secret.hash().isPresent();
+    return secret.valueHash().isPresent();
   }
 
   private static boolean changesValue(FieldMerge.Result result, SecretState now) {
-    return !Json.text(result.fields(), FieldMerge.VALUE).equals(now.hash());
+    return !Json.text(result.fields(), FieldMerge.VALUE_FIELD).equals(now.valueHash());
   }
 
-  private static WantedWrite write(
+  private static WantedWrite wantedWrite(
       ItemRef item,
       NamespacedMount engine,
       SecretState old,
@@ -207,7 +213,7 @@ final class SecretMerge {
 
   private static JsonObject withoutValue(JsonObject fields) {
     JsonObject settings = fields.deepCopy();
-    settings.remove(FieldMerge.VALUE);
+    settings.remove(FieldMerge.VALUE_FIELD);
     return settings;
   }
 }

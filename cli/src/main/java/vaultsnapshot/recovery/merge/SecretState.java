@@ -19,8 +19,8 @@ import vaultsnapshot.recovery.snapshot.items.FieldRules;
  *
  * @param engineUuid the UUID of the secret's engine
  * @param name the secret's path below the engine
- * @param hash the hash of the newest version's value, or empty if that version is deleted or there
- *     is none
+ * @param valueHash the hash of the newest version's value, or empty if that version is deleted or
+ *     there is none
  * @param entryHashes a hash for each key in the value, only used to show which keys differ
  * @param settings the secret's metadata settings, such as its version limit, in the API's format;
  *     empty for KV v1
@@ -33,7 +33,7 @@ import vaultsnapshot.recovery.snapshot.items.FieldRules;
 public record SecretState(
     String engineUuid,
     String name,
-    Optional<String> hash,
+    Optional<String> valueHash,
     Map<String, Integer> entryHashes,
     JsonObject settings,
     long version,
@@ -46,11 +46,11 @@ public record SecretState(
    * The placeholder for the hash of a value that wasn't read, because there is no other value to
    * compare it with.
    */
-  public static final Optional<String> UNREAD = Optional.of("unread");
+  public static final Optional<String> UNREAD_HASH = Optional.of("unread");
 
   /** The rules for comparing the settings and the value of a secret. */
-  public static final FieldRules FIELDS =
-      FieldRules.ofApi().withDefaults(Json.of("delete_version_after", "0s"));
+  public static final FieldRules FIELD_RULES =
+      FieldRules.forApiFormat().addDefaults(Json.of("delete_version_after", "0s"));
 
   /**
    * Returns the SHA-256 hash of a secret's value. It hashes the compact JSON form, so that a value
@@ -61,15 +61,15 @@ public record SecretState(
   }
 
   public SecretState withValue(JsonElement value) {
-    Map<String, Integer> entries = new HashMap<>();
+    Map<String, Integer> hashesByKey = new HashMap<>();
     if (value instanceof JsonObject object) {
-      object.asMap().forEach((key, entry) -> entries.put(key, entry.toString().hashCode()));
+      object.asMap().forEach((key, entry) -> hashesByKey.put(key, entry.toString().hashCode()));
     }
     return new SecretState(
         engineUuid,
         name,
         Optional.of(hashOf(value)),
-        Map.copyOf(entries),
+        Map.copyOf(hashesByKey),
         settings,
         version,
         writtenAt,
@@ -84,8 +84,8 @@ public record SecretState(
 
   /** Returns whether the earlier state's value is gone only because its scheduled time has come. */
   boolean hasExpiredSince(SecretState earlier) {
-    return hash.isEmpty()
-        && earlier.hash.isPresent()
+    return valueHash.isEmpty()
+        && earlier.valueHash.isPresent()
         && hasDeletionTime()
         && deletionTime.equals(earlier.deletionTime)
         && !destroyedVersions.contains(Long.toString(version));
@@ -93,7 +93,7 @@ public record SecretState(
 
   JsonObject fields() {
     JsonObject fields = settings.deepCopy();
-    hash.ifPresent(value -> fields.addProperty(FieldMerge.VALUE, value));
+    valueHash.ifPresent(value -> fields.addProperty(FieldMerge.VALUE_FIELD, value));
     return fields;
   }
 

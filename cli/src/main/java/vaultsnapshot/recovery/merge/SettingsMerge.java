@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
-import vaultsnapshot.recovery.snapshot.items.Upgrades;
+import vaultsnapshot.recovery.snapshot.items.UpgradeRules;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /**
@@ -23,7 +23,7 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  * running cluster differs from the old snapshot.
  */
 final class SettingsMerge {
-  private static final String KV_VERSION = "options.version";
+  private static final String KV_VERSION_FIELD = "options.version";
 
   private final ThreeStates states;
   private final UndoSelection selection;
@@ -34,28 +34,28 @@ final class SettingsMerge {
   }
 
   MergeResult run() {
-    Map<String, ItemPart> parts = new TreeMap<>(states.after.specialItems());
-    parts.putAll(states.before.specialItems());
+    Map<String, ItemPart> specialItems = new TreeMap<>(states.after.specialItems());
+    specialItems.putAll(states.before.specialItems());
     return MergeResult.join(
         Stream.concat(
             states.before.mountsNotBeingDisabled().stream().map(this::mergeTuning),
-            parts.values().stream().map(this::mergePart)));
+            specialItems.values().stream().map(this::mergeSpecialItem)));
   }
 
   private MergeResult mergeTuning(MountState old) {
-    Optional<MountState> after = states.after.mount(old.uuid());
-    if (after.isEmpty()) {
+    Optional<MountState> mountAfter = states.after.mount(old.uuid());
+    if (mountAfter.isEmpty()) {
       return MergeResult.NOTHING; // The tuning is recovered with the mount.
     }
     FieldRules rules = ItemTable.TUNING.fieldRules();
-    JsonObject from = tuningOf(old.mount());
-    JsonObject to = tuningOf(after.get().mount());
+    JsonObject before = tuningOf(old.mount());
+    JsonObject after = tuningOf(mountAfter.get().mount());
     ItemRef item =
         ItemRef.of("tuning " + old.uuid(), old.mount().tuningPath())
-            .withAlternativePath(after.get().mount().tuningPath())
+            .withAlternativePath(mountAfter.get().mount().tuningPath())
             .withAlternativePath(old.path())
-            .withAlternativePath(after.get().path());
-    if (rules.differingFields(from, to).isEmpty() || !selection.wants(item)) {
+            .withAlternativePath(mountAfter.get().path());
+    if (rules.differingFields(before, after).isEmpty() || !selection.wants(item)) {
       return MergeResult.NOTHING;
     }
     Optional<NamespacedMount> current = states.now.mount(old.uuid()).map(MountState::mount);
@@ -65,54 +65,60 @@ final class SettingsMerge {
     JsonObject now = tuningOf(current.get());
     // Leave the KV version out of the merge. A KV mount can't be downgraded, and an upgrade mustn't
     // block reverting the mount's other settings.
-    FieldRules.copyFields(List.of(KV_VERSION), now, from);
-    FieldRules.copyFields(List.of(KV_VERSION), now, to);
-    MergeResult merge = mergeFields(item, ItemTable.TUNING, current.get(), from, to, now);
-    return old.mount().entry().typeAndVersion().equals(after.get().mount().entry().typeAndVersion())
-        ? merge
+    FieldRules.copyFields(List.of(KV_VERSION_FIELD), now, before);
+    FieldRules.copyFields(List.of(KV_VERSION_FIELD), now, after);
+    MergeResult mergeResult =
+        mergeFields(item, ItemTable.TUNING, current.get(), before, after, now);
+    return old.mount()
+            .entry()
+            .typeAndVersion()
+            .equals(mountAfter.get().mount().entry().typeAndVersion())
+        ? mergeResult
         : MergeResult.join(
-            Stream.of(merge, MergeResult.ofUnreverted(item, MergeSkipReason.KV_UPGRADED)));
+            Stream.of(mergeResult, MergeResult.ofUnreverted(item, MergeSkipReason.KV_UPGRADED)));
   }
 
   private static JsonObject tuningOf(NamespacedMount mount) {
     return ItemTable.TUNING
         .fieldRules()
-        .flatten(Upgrades.withLocationHeader(mount.entry().tableEntry()));
+        .flatten(UpgradeRules.withLocationHeader(mount.entry().tableEntry()));
   }
 
-  private MergeResult mergePart(ItemPart stored) {
-    ItemRef item = ItemRef.of(stored);
-    RecordType type = stored.type();
+  private MergeResult mergeSpecialItem(ItemPart specialItem) {
+    ItemRef item = ItemRef.of(specialItem);
+    RecordType type = specialItem.type();
     Optional<MountState> mount =
-        states.oldMountIn(
-            type.form() == Form.AUTOPILOT ? "sys/" : stored.parsedKey().mountStoragePrefix());
-    boolean isChosen =
+        states.oldMountAtPrefix(
+            type.form() == Form.AUTOPILOT ? "sys/" : specialItem.parsedKey().mountStoragePrefix());
+    boolean isSelected =
         mount
-            .map(old -> states.isChosen(selection, old, item))
+            .map(old -> states.isSelected(selection, old, item))
             .orElseGet(() -> selection.wants(item));
-    Optional<ItemPart> from = states.before.specialItem(stored.id());
-    Optional<ItemPart> to = states.after.specialItem(stored.id());
-    Optional<ItemPart> now = states.now.specialItem(stored.id());
-    if (!isChosen || isSame(type, from, to) || isSame(type, from, now)) {
+    Optional<ItemPart> before = states.before.specialItem(specialItem.id());
+    Optional<ItemPart> after = states.after.specialItem(specialItem.id());
+    Optional<ItemPart> now = states.now.specialItem(specialItem.id());
+    if (!isSelected || isSame(type, before, after) || isSame(type, before, now)) {
       return MergeResult.NOTHING;
     }
     if (type.form().hasDefaults() && mount.isPresent()) {
-      return states.inMount(
+      return states.mergeInCurrentMount(
           mount.get(),
           item,
-          current -> mergeFields(item, type, current, fieldsOf(from), fieldsOf(to), fieldsOf(now)));
+          current ->
+              mergeFields(item, type, current, fieldsOf(before), fieldsOf(after), fieldsOf(now)));
     }
-    if (from.isEmpty()) {
+    if (before.isEmpty()) {
       return MergeResult.NOTHING;
     }
     return switch (type.form()) {
       case AUDIT_DEVICES -> MergeResult.ofUnreverted(item, MergeSkipReason.AUDIT_DEVICE);
-      case NAMESPACE -> leaveNamespace(item, from.get(), now);
+      case NAMESPACE -> unrevertedNamespaceResult(item, before.get(), now);
       default -> MergeResult.ofUnreverted(item, MergeSkipReason.FIXED_RECORD);
     };
   }
 
-  private static MergeResult leaveNamespace(ItemRef item, ItemPart old, Optional<ItemPart> now) {
+  private static MergeResult unrevertedNamespaceResult(
+      ItemRef item, ItemPart old, Optional<ItemPart> now) {
     if (now.isEmpty()) {
       return MergeResult.ofUnreverted(
           item, MergeSkipReason.NAMESPACE_DELETED, Json.text(old.fields(), "path").orElse(""));
@@ -128,10 +134,10 @@ final class SettingsMerge {
       ItemRef item,
       RecordType type,
       NamespacedMount mount,
-      JsonObject from,
-      JsonObject to,
+      JsonObject before,
+      JsonObject after,
       JsonObject now) {
-    FieldMerge.Result result = FieldMerge.of(type.fieldRules(), from, to, now, false);
+    FieldMerge.Result result = FieldMerge.merge(type.fieldRules(), before, after, now, false);
     return MergeResult.ofFields(
         item, result, () -> new WantedWrite.Settings(item, type, mount, now, result.fields()));
   }

@@ -13,7 +13,7 @@ public final class ThreeStates {
   public final ClusterState after;
   public final ClusterState now;
   public final UndoMode mode;
-  private final Map<String, MountState> oldByPrefix = new HashMap<>();
+  private final Map<String, MountState> oldMountsByPrefix = new HashMap<>();
 
   public ThreeStates(ClusterState before, ClusterState after, ClusterState now) {
     this(before, after, now, UndoMode.INCIDENT);
@@ -24,12 +24,14 @@ public final class ThreeStates {
     this.after = after;
     this.now = now;
     this.mode = mode;
-    before.mountsNotBeingDisabled().forEach(mount -> oldByPrefix.put(mount.storagePrefix(), mount));
+    before
+        .mountsNotBeingDisabled()
+        .forEach(mount -> oldMountsByPrefix.put(mount.storagePrefix(), mount));
   }
 
   /** Returns the mount that had this storage prefix before the incident. */
-  Optional<MountState> oldMountIn(String prefix) {
-    return Optional.ofNullable(oldByPrefix.get(prefix));
+  Optional<MountState> oldMountAtPrefix(String prefix) {
+    return Optional.ofNullable(oldMountsByPrefix.get(prefix));
   }
 
   /**
@@ -40,7 +42,7 @@ public final class ThreeStates {
     return after.mount(old.uuid()).isEmpty() && now.mount(old.uuid()).isPresent();
   }
 
-  boolean isChosen(UndoSelection selection, MountState old, ItemRef item) {
+  boolean isSelected(UndoSelection selection, MountState old, ItemRef item) {
     return after.mount(old.uuid()).isEmpty()
         ? selection.wantsItemOfDeletedMount(old.path(), item)
         : selection.wants(item);
@@ -51,16 +53,17 @@ public final class ThreeStates {
    * its namespace is no longer available, it reports that instead, unless the item is recovered
    * with its mount.
    */
-  MergeResult inMount(MountState old, ItemRef item, Function<NamespacedMount, MergeResult> merge) {
+  MergeResult mergeInCurrentMount(
+      MountState old, ItemRef item, Function<NamespacedMount, MergeResult> merge) {
     Optional<MountState> current = now.mount(old.uuid());
     if (current.isPresent() && current.get().storagePrefix().equals(old.storagePrefix())) {
       MergeResult merged = merge.apply(current.get().mount());
-      boolean wasElsewhere =
+      boolean hadOtherStoragePrefix =
           after
               .mount(old.uuid())
               .filter(after -> !after.storagePrefix().equals(old.storagePrefix()))
               .isPresent();
-      return wasElsewhere && !merged.isDone()
+      return hadOtherStoragePrefix && !merged.isDone()
           ? MergeResult.ofUnreverted(item, MergeSkipReason.NOT_COMPARED)
           : merged;
     }

@@ -19,8 +19,8 @@ public enum UndoMode {
    */
   RUN_UNTIL_NOW;
 
-  public static UndoMode of(boolean isRun, boolean endsNow) {
-    if (!isRun) {
+  public static UndoMode of(boolean revertsEarlierRun, boolean endsNow) {
+    if (!revertsEarlierRun) {
       return INCIDENT;
     }
     return endsNow ? RUN_UNTIL_NOW : RUN;
@@ -33,9 +33,10 @@ public enum UndoMode {
   /**
    * Returns whether {@code --old-credentials} may replace an item's current credentials.
    *
-   * @param wouldLoseNewer whether that would lose credentials from after the second snapshot
+   * @param wouldLoseNewerCredentials whether that would lose credentials from after the second
+   *     snapshot
    */
-  boolean mayReplaceCredentials(boolean wouldLoseNewer) {
-    return this == INCIDENT || (this == RUN && !wouldLoseNewer);
+  boolean mayReplaceCredentials(boolean wouldLoseNewerCredentials) {
+    return this == INCIDENT || (this == RUN && !wouldLoseNewerCredentials);
   }
 }

@@ -171,13 +171,13 @@ public sealed interface WantedWrite {
    * Checks in the service accounts of a recovered LDAP library, which rotates their passwords. The
    * recovery leaves them checked out until then.
    */
-  record CheckIn(ItemRef item, NamespacedMount mount, String library) implements Repair {}
+  record CheckIn(ItemRef item, NamespacedMount mount, String libraryName) implements Repair {}
 
   /** Rebuilds the CRL of a recovered CA. */
   record RebuildCrl(ItemRef item, NamespacedMount mount) implements Repair {}
 
   /** Rotates a recovered static role, so that the external system accepts its password. */
-  record RotatePassword(ItemRef item, NamespacedMount mount, String role) implements Repair {}
+  record RotatePassword(ItemRef item, NamespacedMount mount, String roleName) implements Repair {}
 
   /**
    * Cancels the deletion of KV versions that the incident's {@code delete_version_after} has
@@ -186,6 +186,6 @@ public sealed interface WantedWrite {
    * @param deletionTimes the scheduled deletion times, by version number
    */
   record CancelDeletions(
-      ItemRef item, NamespacedMount mount, String secret, Map<Long, Instant> deletionTimes)
+      ItemRef item, NamespacedMount mount, String secretName, Map<Long, Instant> deletionTimes)
       implements FollowUp {}
 }

@@ -16,29 +16,30 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  * What the cluster did between the snapshot that a pause takes and the last check before the
  * restore. The restore reverts all of it. The paths in the descriptions are user-defined text.
  *
- * @param unknownWrites the number of writes that only the Raft index shows. They may be harmless
- *     lease expiries
- * @param writes descriptions of the operations that may have written data, each with its path
+ * @param unknownWriteCount the number of writes that only the Raft index shows. They may be
+ *     harmless lease expiries
+ * @param writeDescriptions descriptions of the operations that may have written data, each with its
+ *     path
  * @param inFlightRequests the client requests that were still running
  * @param enginesWithExpiries the paths of the engines in which leases have expired. That is
  *     harmless, because Vault revokes those leases again after the restore
  */
 public record Activity(
-    long unknownWrites,
-    List<String> writes,
+    long unknownWriteCount,
+    List<String> writeDescriptions,
     List<String> inFlightRequests,
     List<String> enginesWithExpiries) {
   static final Activity NONE = new Activity(0, List.of(), List.of(), List.of());
 
-  private static final Pattern ROUTE = Pattern.compile("(?s)route[.]([^.]+)[.](.+)");
-  private static final Set<String> WRITING = Set.of("create", "update", "patch", "delete");
+  private static final Pattern ROUTE_METRIC_PATTERN = Pattern.compile("(?s)route[.]([^.]+)[.](.+)");
+  private static final Set<String> WRITE_OPERATIONS = Set.of("create", "update", "patch", "delete");
 
   /** The types of engines that never issue a lease. */
-  private static final Set<String> WITHOUT_LEASES =
+  private static final Set<String> TYPES_WITHOUT_LEASES =
       Set.of("system", "cubbyhole", "identity", "kv", "generic", "transit", "totp");
 
   public boolean isQuiet() {
-    return unknownWrites == 0 && writes.isEmpty() && inFlightRequests.isEmpty();
+    return unknownWriteCount == 0 && writeDescriptions.isEmpty() && inFlightRequests.isEmpty();
   }
 
   /**
@@ -46,57 +47,64 @@ public record Activity(
    * requests that write nothing, such as a failed login.
    *
    * @param counts the counters by metric name, without this command's own requests
-   * @param rotations the paths of the static roles whose password rotation was due
+   * @param rotationPaths the paths of the static roles whose password rotation was due
    */
   static Activity ofCounters(
       Map<String, Long> counts,
       List<NamespacedMount> mounts,
-      List<String> rotations,
+      List<String> rotationPaths,
       List<String> inFlightRequests) {
-    Map<String, Long> written = new TreeMap<>();
-    Set<String> issuing = new TreeSet<>();
-    Set<String> revoking = new TreeSet<>();
+    Map<String, Long> writeCountsByPath = new TreeMap<>();
+    Set<String> issuingPaths = new TreeSet<>();
+    Set<String> revokingPaths = new TreeSet<>();
     counts.forEach((name, count) -> {
-      Matcher route = ROUTE.matcher(name);
+      Matcher route = ROUTE_METRIC_PATTERN.matcher(name);
       if (route.matches()) {
-        List<NamespacedMount> owners =
+        List<NamespacedMount> matchingMounts =
             mounts.stream().filter(each -> matchesMetricName(each, route.group(2))).toList();
-        String path = owners.isEmpty() ? route.group(2) : paths(owners);
-        boolean hasLeases = owners.isEmpty() || owners.stream().anyMatch(Activity::hasLeases);
+        String path = matchingMounts.isEmpty() ? route.group(2) : joinPaths(matchingMounts);
+        boolean mayIssueLeases =
+            matchingMounts.isEmpty() || matchingMounts.stream().anyMatch(Activity::mayIssueLeases);
         String operation = route.group(1);
-        if (WRITING.contains(operation)) {
-          written.merge(path, count, Long::sum);
-        } else if (hasLeases && operation.equals("read")) {
-          issuing.add(path);
-        } else if (hasLeases && operation.equals("revoke")) {
-          revoking.add(path);
+        if (WRITE_OPERATIONS.contains(operation)) {
+          writeCountsByPath.merge(path, count, Long::sum);
+        } else if (mayIssueLeases && operation.equals("read")) {
+          issuingPaths.add(path);
+        } else if (mayIssueLeases && operation.equals("revoke")) {
+          revokingPaths.add(path);
         }
       }
     });
     List<String> writes = new ArrayList<>();
-    written.forEach((path, count) -> writes.add(describe(path, count, "request")));
+    writeCountsByPath.forEach((path, count) -> writes.add(describe(path, count, "request")));
     // The counter of new leases doesn't say which engine issued them. Dynamic credentials are
     // issued by read requests, so name the engines that had reads.
-    String issuers = issuing.isEmpty() ? "sys/leases/" : String.join(" or ", issuing);
-    addIfCounted(writes, issuers, counts.getOrDefault("expire.register", 0L), "new lease");
+    String issuersText = issuingPaths.isEmpty() ? "sys/leases/" : String.join(" or ", issuingPaths);
+    addIfCounted(writes, issuersText, counts.getOrDefault("expire.register", 0L), "new lease");
     addIfCounted(writes, "auth/token/", counts.getOrDefault("token.create", 0L), "new token");
     addIfCounted(
         writes, "auth/token/", counts.getOrDefault("expire.lazy-revoke", 0L), "revocation");
     List<NamespacedMount> databases =
         mounts.stream().filter(each -> each.entry().type().equals("database")).toList();
     addIfCounted(
-        writes, paths(databases), counts.getOrDefault("database.UpdateUser", 0L), "changed user");
-    writes.addAll(describe(rotations));
-    return new Activity(0, writes, inFlightRequests, List.copyOf(revoking));
+        writes,
+        joinPaths(databases),
+        counts.getOrDefault("database.UpdateUser", 0L),
+        "changed user");
+    writes.addAll(describeRotations(rotationPaths));
+    return new Activity(0, writes, inFlightRequests, List.copyOf(revokingPaths));
   }
 
   /**
    * Derives the activity from the number of writes that the Raft index shows. Unlike the counters
    * of {@code sys/metrics}, the index can't tell a client's write from a lease expiry.
    */
-  static Activity ofIndex(long writes, List<String> rotations, List<String> inFlightRequests) {
+  static Activity ofIndex(long writes, List<String> rotationPaths, List<String> inFlightRequests) {
     return new Activity(
-        writes, writes == 0 ? List.of() : describe(rotations), inFlightRequests, List.of());
+        writes,
+        writes == 0 ? List.of() : describeRotations(rotationPaths),
+        inFlightRequests,
+        List.of());
   }
 
   /**
@@ -107,12 +115,12 @@ public record Activity(
     return mount.pathText().replace('/', '-').replace(' ', '_').equals(metric);
   }
 
-  private static boolean hasLeases(NamespacedMount mount) {
+  private static boolean mayIssueLeases(NamespacedMount mount) {
     return !mount.entry().isAuthMethod()
-        && !WITHOUT_LEASES.contains(mount.entry().typeWithoutNsPrefix());
+        && !TYPES_WITHOUT_LEASES.contains(mount.entry().typeWithoutNsPrefix());
   }
 
-  private static String paths(List<NamespacedMount> mounts) {
+  private static String joinPaths(List<NamespacedMount> mounts) {
     return mounts.stream().map(NamespacedMount::pathText).collect(Collectors.joining(" or "));
   }
 
@@ -126,7 +134,7 @@ public record Activity(
     return "%s (%s)".formatted(path, Amounts.count(count, noun));
   }
 
-  private static List<String> describe(List<String> rotations) {
-    return rotations.stream().map(path -> path + " (rotation)").toList();
+  private static List<String> describeRotations(List<String> rotationPaths) {
+    return rotationPaths.stream().map(path -> path + " (rotation)").toList();
   }
 }

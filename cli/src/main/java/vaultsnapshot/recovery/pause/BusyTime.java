@@ -13,16 +13,16 @@ import java.util.stream.Stream;
 record BusyTime(Instant from, Instant to) {
   /**
    * Returns the start of the first gap between the busy periods that is at least {@code length}
-   * long, or empty if no such gap starts between {@code earliest} and {@code latest}.
+   * long, or empty if no such gap starts between {@code earliestStart} and {@code latestStart}.
    */
-  static Optional<Instant> firstGap(
-      Stream<BusyTime> busyTimes, Duration length, Instant earliest, Instant latest) {
-    Instant start = earliest;
-    for (BusyTime busy : busyTimes.sorted(Comparator.comparing(BusyTime::from)).toList()) {
-      if (busy.from.isBefore(start.plus(length)) && busy.to.isAfter(start)) {
-        start = busy.to;
+  static Optional<Instant> startOfFirstGap(
+      Stream<BusyTime> busyTimes, Duration length, Instant earliestStart, Instant latestStart) {
+    Instant start = earliestStart;
+    for (BusyTime busyTime : busyTimes.sorted(Comparator.comparing(BusyTime::from)).toList()) {
+      if (busyTime.from.isBefore(start.plus(length)) && busyTime.to.isAfter(start)) {
+        start = busyTime.to;
       }
     }
-    return Optional.of(start).filter(found -> !found.isAfter(latest));
+    return Optional.of(start).filter(found -> !found.isAfter(latestStart));
   }
 }

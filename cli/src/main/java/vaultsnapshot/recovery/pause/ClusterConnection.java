@@ -21,7 +21,8 @@ public interface ClusterConnection {
       throws IOException, InterruptedException;
 
   /** Decrypts a fresh snapshot with the cluster's seal. The caller closes the result. */
-  OpenSnapshot decrypt(SealedSnapshot.Archive fresh) throws IOException, InterruptedException;
+  OpenSnapshot decrypt(SealedSnapshot.Archive freshArchive)
+      throws IOException, InterruptedException;
 
   /** Reports the records of a fresh snapshot that can't be decrypted. */
   void reportDamage(List<DamagedRecord> records);

@@ -36,7 +36,7 @@ public record CurrentCluster(
    * Returns a task that finds the active node on its first use, and yields an API client for that
    * node. The lookup is deferred because the writes can begin long after planning.
    */
-  public Task<DataApi> activeNode() {
+  public Task<DataApi> lazyActiveNodeApi() {
     return Task.memoize(() ->
         DataApi.of(
             session.withActiveNode(
@@ -50,7 +50,7 @@ public record CurrentCluster(
    * from the same server version as the cluster. Otherwise policies go through the API, which
    * validates them, and the writes that attach them must wait for that.
    */
-  public boolean canWriteAccessItemsInPause(OpenSnapshot older) throws IOException {
-    return ServerVersion.of(older).equals(ServerVersion.of(snapshot()));
+  public boolean canWriteAccessItemsInPause(OpenSnapshot olderSnapshot) throws IOException {
+    return ServerVersion.of(olderSnapshot).equals(ServerVersion.of(snapshot()));
   }
 }

@@ -47,47 +47,49 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
     return read(false);
   }
 
-  private CurrentCluster read(boolean mustPause) throws IOException, InterruptedException {
+  private CurrentCluster read(boolean checksPausePermission)
+      throws IOException, InterruptedException {
     if (cluster.isPresent()) {
       return cluster.get();
     }
     VaultSession session = connection.logIn();
     PermissionCheck check =
         new PermissionCheck(
-            session, mustPause ? RequiredCapabilities.PAUSE : RequiredCapabilities.UNDO);
-    TargetCluster target = check.run(() -> TargetCluster.read(session));
-    RateLimits limits = check.run(() -> RateLimits.read(DataApi.of(session, "")));
-    if (mustPause) {
-      check.run(() -> ClientPause.requireCapableToken(session, limits));
+            session,
+            checksPausePermission ? RequiredCapabilities.PAUSE : RequiredCapabilities.UNDO);
+    TargetCluster target = check.runExplainingDenial(() -> TargetCluster.read(session));
+    RateLimits limits = check.runExplainingDenial(() -> RateLimits.read(DataApi.of(session, "")));
+    if (checksPausePermission) {
+      check.runExplainingDenial(() -> ClientPause.requireCapableToken(session, limits));
     }
     // A plan reads the snapshot many times, so it is unpacked, with an index.
     file = Optional.of(StagedFile.createIn(connection.temporaryDirectory()));
     Instant start = connection.clock().instant();
-    UnpackedArchive content = connection.takeSnapshot(session, file.get());
-    raftIndex = content.raftIndex();
+    UnpackedArchive archive = connection.takeSnapshot(session, file.get());
+    raftIndex = archive.raftIndex();
     Duration downloadTime = Duration.between(start, connection.clock().instant());
-    OpenSnapshot opened = connection.decrypt(() -> content.open(_ -> {}, () -> {}));
+    OpenSnapshot decryptedSnapshot = connection.decrypt(() -> archive.startPass(_ -> {}, () -> {}));
     cluster =
         Optional.of(
             new CurrentCluster(
                 session,
                 target,
                 limits,
-                readableMounts(opened),
+                mountsWithDamageHidden(decryptedSnapshot),
                 downloadTime,
-                content.sizeBytes()));
+                archive.sizeBytes()));
     return cluster.get();
   }
 
-  private SnapshotMounts readableMounts(OpenSnapshot fresh) throws IOException {
+  private SnapshotMounts mountsWithDamageHidden(OpenSnapshot freshSnapshot) throws IOException {
     try {
-      KnownDamage damage = KnownDamage.findInCluster(fresh);
+      KnownDamage damage = KnownDamage.findInCluster(freshSnapshot);
       if (!damage.isEmpty()) {
         connection.reportDamage(damage.records());
       }
-      return new SnapshotMounts(damage.hideIn(fresh));
+      return new SnapshotMounts(damage.viewWithoutDamage(freshSnapshot));
     } catch (DamagedArchiveException damagedTable) {
-      fresh.close();
+      freshSnapshot.close();
       throw damagedTable.rewordForLiveSnapshot();
     }
   }

@@ -34,70 +34,73 @@ public record ExpectedItem(String reportedPath, String apiPath, boolean wasMissi
    * Returns the items of a pause that an API read can verify. For a mount that is recovered as a
    * whole, it returns one sample item of each record type.
    */
-  static List<ExpectedItem> allOf(PauseContent content, OpenSnapshot older, SnapshotMounts current)
-      throws IOException {
-    List<ExpectedItem> expected = new ArrayList<>();
-    StorageKeyParser keyParser = new StorageKeyParser(current.snapshot());
+  static List<ExpectedItem> allOf(
+      PauseContent content, OpenSnapshot older, SnapshotMounts currentMounts) throws IOException {
+    List<ExpectedItem> expectedItems = new ArrayList<>();
+    StorageKeyParser keyParser = new StorageKeyParser(currentMounts.snapshot());
     for (PauseItem item : content.items()) {
-      for (RecordChange record : item.records()) {
+      for (RecordChange record : item.recordChanges()) {
         ParsedStorageKey parsedKey = keyParser.parse(record.key());
         // Settings never count as missing, because the API can return their defaults without a
         // storage record. It never does that for named items, such as roles.
-        boolean wasMissing = record.before().isEmpty() && parsedKey.type().hasManyItems();
+        boolean wasMissing = record.before().isEmpty() && parsedKey.type().hasUserNamedItems();
         record
             .after()
-            .flatMap(stored -> apiPath(parsedKey, stored))
-            .ifPresent(path -> expected.add(new ExpectedItem(item.path(), path, wasMissing)));
+            .flatMap(recordBytes -> apiPath(parsedKey, recordBytes))
+            .ifPresent(path -> expectedItems.add(new ExpectedItem(item.path(), path, wasMissing)));
       }
-      for (IdentityChange change : item.identities()) {
+      for (IdentityChange change : item.identityChanges()) {
         change
             .after()
             .map(identity -> item.mount().pathText() + identity.idPath())
             .map(path -> new ExpectedItem(item.path(), path, change.before().isEmpty()))
-            .ifPresent(expected::add);
+            .ifPresent(expectedItems::add);
       }
     }
     SnapshotMounts oldMounts = new SnapshotMounts(older);
     for (NamespacedMount mount : content.mounts()) {
-      for (String path : oneOfEachKind(oldMounts, mount, content.omittedStorageKeys())) {
-        expected.add(new ExpectedItem(mount.pathText(), path, false));
+      for (String path : sampleApiPaths(oldMounts, mount, content.omittedStorageKeys())) {
+        expectedItems.add(new ExpectedItem(mount.pathText(), path, false));
       }
     }
-    return expected;
+    return expectedItems;
   }
 
   /**
    * Returns the API path of one item of each record type in a mount. A mount can have millions of
    * items, but those of one type share a storage layout, so one sample is enough.
    */
-  private static List<String> oneOfEachKind(
-      SnapshotMounts older, NamespacedMount mount, Set<String> leftOut) throws IOException {
+  private static List<String> sampleApiPaths(
+      SnapshotMounts older, NamespacedMount mount, Set<String> omittedStorageKeys)
+      throws IOException {
     String prefix = older.storagePrefixOf(mount);
-    String kind = ItemTable.kindOf(mount.entry());
-    Set<RecordType> seen = new HashSet<>();
+    String mountKind = ItemTable.kindOf(mount.entry());
+    Set<RecordType> seenTypes = new HashSet<>();
     List<String> paths = new ArrayList<>();
     older
         .snapshot()
         .scan(
             List.of(prefix),
             (key, content) -> {
-              String rest = key.substring(prefix.length());
-              RecordType row = ItemTable.find(kind, rest);
-              if (!leftOut.contains(key) && seen.add(row) && hasApi(row)) {
+              String relativeKey = key.substring(prefix.length());
+              RecordType recordType = ItemTable.findRow(mountKind, relativeKey);
+              if (!omittedStorageKeys.contains(key)
+                  && seenTypes.add(recordType)
+                  && isVerifiableByApi(recordType)) {
                 ParsedStorageKey parsedKey =
                     new ParsedStorageKey(
-                        row, mount.namespacePrefix(), mount.pathText(), prefix, rest);
+                        recordType, mount.namespacePrefix(), mount.pathText(), prefix, relativeKey);
                 apiPath(parsedKey, content.read()).ifPresent(paths::add);
               }
             });
     return paths;
   }
 
-  private static Optional<String> apiPath(ParsedStorageKey parsedKey, byte[] stored) {
-    if (!hasApi(parsedKey.type())) {
+  private static Optional<String> apiPath(ParsedStorageKey parsedKey, byte[] recordBytes) {
+    if (!isVerifiableByApi(parsedKey.type())) {
       return Optional.empty();
     }
-    ItemPart item = RecordReader.read(parsedKey, stored, Instant.EPOCH).getFirst();
+    ItemPart item = RecordReader.read(parsedKey, recordBytes, Instant.EPOCH).getFirst();
     String path =
         parsedKey.type().form() == RecordType.Form.KV_METADATA
             ? parsedKey.mountPath()
@@ -106,7 +109,7 @@ public record ExpectedItem(String reportedPath, String apiPath, boolean wasMissi
             : item.path();
     // Check the type again: if the record's content doesn't match the format that ItemTable
     // expects, it is parsed as an unknown type.
-    return hasApi(item.type()) ? Optional.of(path) : Optional.empty();
+    return isVerifiableByApi(item.type()) ? Optional.of(path) : Optional.empty();
   }
 
   /**
@@ -115,10 +118,10 @@ public record ExpectedItem(String reportedPath, String apiPath, boolean wasMissi
    * unknown record's path could issue credentials, and a read that calls an external system can
    * fail for unrelated reasons.
    */
-  private static boolean hasApi(RecordType row) {
-    return row.form().isUserItem()
-        && row.form() != RecordType.Form.UNKNOWN
-        && !row.isRecoveredOnlyByExactPath()
-        && row.isReadableWithoutExternalCall();
+  private static boolean isVerifiableByApi(RecordType recordType) {
+    return recordType.form().isUserItem()
+        && recordType.form() != RecordType.Form.UNKNOWN
+        && !recordType.isRecoveredOnlyByExactPath()
+        && recordType.isReadableWithoutExternalCall();
   }
 }

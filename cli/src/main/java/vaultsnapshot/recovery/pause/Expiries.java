@@ -30,8 +30,8 @@ public final class Expiries {
   private static final Duration REVOCATION_TIME = Duration.ofSeconds(2);
 
   private final Instant takenAt;
-  private final NavigableSet<Instant> ends = new TreeSet<>();
-  private final NavigableMap<Instant, Map<String, Long>> renewableByRole = new TreeMap<>();
+  private final NavigableSet<Instant> expiryTimes = new TreeSet<>();
+  private final NavigableMap<Instant, Map<String, Long>> renewableCountsBySecond = new TreeMap<>();
   private boolean isComplete = true;
 
   Expiries(Instant takenAt) {
@@ -41,26 +41,25 @@ public final class Expiries {
   static Expiries of(OpenSnapshot snapshot) throws IOException {
     Expiries expiries = new Expiries(snapshot.takenAt());
     try {
-      Leases.forEach(snapshot, expiries::add);
+      Leases.forEach(snapshot, expiries::addIfWithinHorizon);
     } catch (ExplainedException unreadable) {
       // An unreadable lease only makes the forecast incomplete. It doesn't need to stop the pause,
-      // which
-      // copies lease records unchanged.
+      // which copies lease records unchanged.
       expiries.isComplete = false;
     }
     return expiries;
   }
 
-  void add(Lease lease) {
+  void addIfWithinHorizon(Lease lease) {
     // Ignore leases that expired well before the snapshot: Vault has failed to revoke them, and
     // retries only occasionally.
     if (lease.expiresBy(takenAt.plus(HORIZON))
         && !lease.expiresBy(takenAt.minus(REVOCATION_TIME))) {
-      Instant second = lease.expiresAt().orElseThrow().truncatedTo(ChronoUnit.SECONDS);
-      ends.add(second);
+      Instant expirySecond = lease.expiresAt().orElseThrow().truncatedTo(ChronoUnit.SECONDS);
+      expiryTimes.add(expirySecond);
       if (lease.isRenewable() && !lease.expiresBy(takenAt)) {
-        renewableByRole
-            .computeIfAbsent(second, _ -> new TreeMap<>())
+        renewableCountsBySecond
+            .computeIfAbsent(expirySecond, _ -> new TreeMap<>())
             .merge(lease.groupLabel(), 1L, Long::sum);
       }
     }
@@ -75,20 +74,22 @@ public final class Expiries {
    * Counts, by role, the renewable leases that expire within the given time after the snapshot.
    * This estimates how many leases a pause of that length would keep clients from renewing.
    */
-  public Map<String, Long> renewableWithin(Duration pause) {
-    Map<String, Long> sum = new TreeMap<>();
-    renewableByRole
-        .headMap(takenAt.plus(pause))
+  public Map<String, Long> countRenewableWithin(Duration pauseLength) {
+    Map<String, Long> countsByRole = new TreeMap<>();
+    renewableCountsBySecond
+        .headMap(takenAt.plus(pauseLength))
         .values()
-        .forEach(roles -> roles.forEach((role, count) -> sum.merge(role, count, Long::sum)));
-    return sum;
+        .forEach(roleCounts ->
+            roleCounts.forEach((role, count) -> countsByRole.merge(role, count, Long::sum)));
+    return countsByRole;
   }
 
-  boolean hasAny(Instant from, Instant to) {
-    return !ends.subSet(from.minus(REVOCATION_TIME), to).isEmpty();
+  boolean hasAnyBetween(Instant from, Instant to) {
+    return !expiryTimes.subSet(from.minus(REVOCATION_TIME), to).isEmpty();
   }
 
   Stream<BusyTime> busyTimes() {
-    return ends.stream().map(end -> new BusyTime(end, end.plus(REVOCATION_TIME)));
+    return expiryTimes.stream()
+        .map(expiryTime -> new BusyTime(expiryTime, expiryTime.plus(REVOCATION_TIME)));
   }
 }

@@ -36,7 +36,7 @@ public final class ItemReadBack {
    * The hashes of the API's responses before the pause, by API path, for items that the API
    * returned although their storage records were missing.
    */
-  private final Map<String, String> earlierResponses = new ConcurrentHashMap<>();
+  private final Map<String, String> responseHashesBeforePause = new ConcurrentHashMap<>();
 
   /**
    * The outcome of reading the items back.
@@ -57,14 +57,15 @@ public final class ItemReadBack {
    * before the pause. If the API returns such an item, the server stores it under another storage
    * key, so the same response after the pause means that the recovery had no effect.
    */
-  public static ItemReadBack begin(VaultSession cluster, List<ExpectedItem> items)
+  public static ItemReadBack readBeforePause(VaultSession session, List<ExpectedItem> items)
       throws IOException, InterruptedException {
     ItemReadBack readBack = new ItemReadBack(items);
-    askAll(
-        cluster,
+    readAll(
+        session,
         items.stream().filter(ExpectedItem::wasMissing).toList(),
         (item, response) ->
-            hash(response).ifPresent(hash -> readBack.earlierResponses.put(item.apiPath(), hash)));
+            hashOfData(response)
+                .ifPresent(hash -> readBack.responseHashesBeforePause.put(item.apiPath(), hash)));
     return readBack;
   }
 
@@ -72,25 +73,25 @@ public final class ItemReadBack {
    * Reads all items through the API, and reports those that weren't recovered. Call this method
    * after the restore.
    */
-  Result finish(VaultSession cluster) throws IOException, InterruptedException {
+  Result verifyAfterRestore(VaultSession session) throws IOException, InterruptedException {
     Map<ExpectedItem, String> problems = new ConcurrentHashMap<>();
-    Set<String> unread = new ConcurrentSkipListSet<>();
-    items.forEach(item -> unread.add(item.apiPath()));
-    askAll(
-        cluster,
+    Set<String> unreadPaths = new ConcurrentSkipListSet<>();
+    items.forEach(item -> unreadPaths.add(item.apiPath()));
+    readAll(
+        session,
         items,
         (item, response) -> {
-          Optional<String> problem = findProblem(item.apiPath(), response);
+          Optional<String> problem = findProblemMessage(item.apiPath(), response);
           problem.ifPresent(text -> problems.put(item, text));
           // Status 405 means that the endpoint is write-only, so the item isn't reported as unread.
           if (problem.isPresent() || Set.of(200, 204, 405).contains(response.status())) {
-            unread.remove(item.apiPath());
+            unreadPaths.remove(item.apiPath());
           }
         });
-    return new Result(problems, List.copyOf(unread));
+    return new Result(problems, List.copyOf(unreadPaths));
   }
 
-  private Optional<String> findProblem(String path, VaultResponse response) {
+  private Optional<String> findProblemMessage(String path, VaultResponse response) {
     if (response.isNotFound()) {
       return Optional.of(
           "%s was written to Vault's storage, but reading it through the API returns 404. Unless a client just deleted it, the recovery failed. %s."
@@ -101,8 +102,8 @@ public final class ItemReadBack {
           "%s was written to Vault's storage, but the server can't read it: %s"
               .formatted(path, response.toException("").getMessage()));
     }
-    return hash(response)
-        .filter(hash -> hash.equals(earlierResponses.get(path)))
+    return hashOfData(response)
+        .filter(hash -> hash.equals(responseHashesBeforePause.get(path)))
         .map(_ ->
             "%s was written to Vault's storage, but the API still returns the same item as before the write. %s."
                 .formatted(path, STORAGE_LAYOUT_ADVICE));
@@ -112,7 +113,7 @@ public final class ItemReadBack {
    * Returns a hash of the response's data, or empty unless its status is 200. Only a hash is kept,
    * because a response can contain secrets.
    */
-  private static Optional<String> hash(VaultResponse response) {
+  private static Optional<String> hashOfData(VaultResponse response) {
     if (response.status() != 200) {
       return Optional.empty();
     }
@@ -126,13 +127,13 @@ public final class ItemReadBack {
    * Reads the items in parallel, and passes each response to the callback. It stops at the first
    * request that gets no response, because each further request could wait just as long.
    */
-  private static void askAll(
-      VaultSession cluster,
+  private static void readAll(
+      VaultSession session,
       List<ExpectedItem> items,
       BiConsumer<ExpectedItem, VaultResponse> onResponse)
       throws IOException, InterruptedException {
     DataApi api =
-        DataApi.of(cluster.withRateLimitWait(RateLimitWait.upTo(RESPONSE_TIMEOUT)), "")
+        DataApi.of(session.withRateLimitWait(RateLimitWait.upTo(RESPONSE_TIMEOUT)), "")
             .withTimeout(RESPONSE_TIMEOUT);
     try {
       ParallelCalls.run(calls -> {
@@ -140,7 +141,7 @@ public final class ItemReadBack {
           calls.add(() -> onResponse.accept(item, api.readRaw(item.apiPath())));
         }
       });
-    } catch (VaultException unanswered) {
+    } catch (VaultException noResponse) {
       // Stop here. The result lists the remaining items as unread.
     }
   }

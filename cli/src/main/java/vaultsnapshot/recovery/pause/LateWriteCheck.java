@@ -31,12 +31,12 @@ final class LateWriteCheck implements AutoCloseable {
    */
   private static final Duration ROTATION_MARGIN = Duration.ofSeconds(2);
 
-  private final VaultSession cluster;
-  private final PollingClock serverTime;
-  private final AutopilotTickGuard guard;
-  private final Duration blindLimit;
+  private final VaultSession session;
+  private final PollingClock serverClock;
+  private final AutopilotTickGuard autopilotGuard;
+  private final Duration unobservedTimeLimit;
   private final List<NamespacedMount> mounts;
-  private final InFlightRequests requests;
+  private final InFlightRequests inFlightRequests;
   private final WriteCounters counters;
 
   /**
@@ -53,20 +53,20 @@ final class LateWriteCheck implements AutoCloseable {
   record Baseline(long raftIndex, List<Rotation> rotations) {}
 
   LateWriteCheck(
-      VaultSession cluster,
-      PollingClock serverTime,
-      AutopilotTickGuard guard,
+      VaultSession session,
+      PollingClock serverClock,
+      AutopilotTickGuard autopilotGuard,
       NetworkSpeed network,
       List<NamespacedMount> mounts) {
-    this.cluster = cluster;
-    this.serverTime = serverTime;
-    this.guard = guard;
+    this.session = session;
+    this.serverClock = serverClock;
+    this.autopilotGuard = autopilotGuard;
     // Allow for the round trip that confirms the node is still the leader. Otherwise every check
     // would exceed the limit on a slow connection.
-    this.blindLimit = MAX_UNOBSERVED_TIME.plus(network.roundTrip());
+    this.unobservedTimeLimit = MAX_UNOBSERVED_TIME.plus(network.roundTrip());
     this.mounts = mounts;
-    this.requests = new InFlightRequests(cluster, serverTime);
-    this.counters = new WriteCounters(cluster, serverTime);
+    this.inFlightRequests = new InFlightRequests(session, serverClock);
+    this.counters = new WriteCounters(session, serverClock);
   }
 
   /**
@@ -87,67 +87,73 @@ final class LateWriteCheck implements AutoCloseable {
    * begin as soon as it returns. It waits for the counters of {@code sys/metrics} only if the Raft
    * index shows writes.
    */
-  Activity readActivitySince(Baseline snapshot) throws IOException, InterruptedException {
-    Activity byIndex = byIndex(snapshot);
-    if (byIndex.unknownWrites() == 0 || !isCounting) {
-      return byIndex;
+  Activity readActivitySince(Baseline baseline) throws IOException, InterruptedException {
+    Activity indexActivity = readActivityFromIndex(baseline);
+    if (indexActivity.unknownWriteCount() == 0 || !isCounting) {
+      return indexActivity;
     }
     try {
-      for (int look = 0; look < MAX_COUNTER_READS; look++) {
-        Instant counted = counters.awaitEndOfInterval();
-        List<String> running = requests.listStillInFlight();
-        if (SessionPinning.isPinned(cluster)) {
+      for (int attempt = 0; attempt < MAX_COUNTER_READS; attempt++) {
+        Instant intervalEnd = counters.awaitEndOfInterval();
+        List<String> runningRequests = inFlightRequests.listStillInFlight();
+        if (SessionPinning.isPinned(session)) {
           // Confirm that the node is still active. If it has become a standby, its counters and
           // in-flight requests prove nothing.
-          cluster.withTimeout(RESPONSE_TIMEOUT).vault().requireStillActive(cluster.node());
+          session.withTimeout(RESPONSE_TIMEOUT).vault().requireStillActive(session.node());
         }
         Activity activity =
             Activity.ofCounters(
-                counters.readCountsOfOtherClients(), mounts, dueRotations(snapshot), running);
-        if (!activity.isQuiet() || now().isBefore(counted.plus(blindLimit))) {
+                counters.readCountsOfOtherClients(),
+                mounts,
+                pendingRotationPaths(baseline),
+                runningRequests);
+        if (!activity.isQuiet() || now().isBefore(intervalEnd.plus(unobservedTimeLimit))) {
           // The end of the metrics interval dictated when this check ran. So the wait that avoids
           // Vault's autopilot deadlock can only come afterwards, and only for as long as the check
           // stays valid.
-          guard.awaitWithin(Duration.between(now(), counted.plus(blindLimit)));
+          autopilotGuard.awaitSafeMomentIfWithin(
+              Duration.between(now(), intervalEnd.plus(unobservedTimeLimit)));
           return activity;
         }
       }
     } catch (WriteCounters.UnusableException unusable) {
       // Without the counters, fall back to the Raft index.
     }
-    return byIndex(snapshot);
+    return readActivityFromIndex(baseline);
   }
 
   /**
    * Returns the activity that the Raft index shows. It lists the in-flight requests before it reads
    * the index, so that the index includes the writes of all requests that aren't listed.
    */
-  private Activity byIndex(Baseline snapshot) throws IOException, InterruptedException {
+  private Activity readActivityFromIndex(Baseline baseline)
+      throws IOException, InterruptedException {
     // Do the wait that avoids Vault's autopilot deadlock first. If it came after the check, a write
     // during the wait would be lost.
-    guard.await();
-    List<String> running = requests.listStillInFlight();
+    autopilotGuard.awaitSafeMoment();
+    List<String> runningRequests = inFlightRequests.listStillInFlight();
     long index =
-        cluster
+        session
             .withTimeout(RESPONSE_TIMEOUT)
             .vault()
-            .requireStillActive(cluster.node())
+            .requireStillActive(session.node())
             .raftAppliedIndex();
     // Subtract this command's own write: the cubbyhole marker by which Restore detects that the
     // snapshot was applied.
-    return Activity.ofIndex(index - snapshot.raftIndex() - 1, dueRotations(snapshot), running);
+    return Activity.ofIndex(
+        index - baseline.raftIndex() - 1, pendingRotationPaths(baseline), runningRequests);
   }
 
-  private List<String> dueRotations(Baseline snapshot) {
+  private List<String> pendingRotationPaths(Baseline baseline) {
     Instant end = now().plus(ROTATION_MARGIN);
-    return snapshot.rotations().stream()
+    return baseline.rotations().stream()
         .filter(rotation -> rotation.mayRunBy(end))
         .map(Rotation::path)
         .toList();
   }
 
   private Instant now() {
-    return serverTime.clock().instant();
+    return serverClock.clock().instant();
   }
 
   @Override

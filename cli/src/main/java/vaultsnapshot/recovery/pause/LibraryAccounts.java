@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * from its library deletes the account's check-out record, and without that record every check-out
  * fails.
  */
-public record LibraryAccounts(PauseContent pause, SnapshotMounts cluster) {
+public record LibraryAccounts(PauseContent pauseContent, SnapshotMounts clusterMounts) {
   private static final Pattern LIBRARY_OR_STATIC_ROLE = Pattern.compile("(library|static-role)/.+");
 
   /**
@@ -31,22 +31,27 @@ public record LibraryAccounts(PauseContent pause, SnapshotMounts cluster) {
    * password.
    */
   List<RecordChange> missingCheckOuts() throws IOException {
-    Map<String, RecordChange> holds = new HashMap<>();
+    Map<String, RecordChange> checkOutsByKey = new HashMap<>();
     for (PauseItem library : libraries()) {
-      for (String account : accountsAfter(library)) {
-        String key = cluster.storagePrefixOf(library.mount()) + StalePasswords.CHECK_OUTS + account;
-        holds.put(
+      for (String account : accountsAfterPause(library)) {
+        String key =
+            clusterMounts.storagePrefixOf(library.mount())
+                + StalePasswords.CHECK_OUT_PREFIX
+                + account;
+        checkOutsByKey.put(
             key,
             new RecordChange(
                 library.path(),
                 library.mount().uuid(),
                 key,
                 Optional.empty(),
-                Optional.of(StalePasswords.heldCheckOut())));
+                Optional.of(StalePasswords.blockingCheckOut())));
       }
     }
-    holds.keySet().removeAll(cluster.snapshot().readAll(holds.keySet()).keySet());
-    return List.copyOf(holds.values());
+    checkOutsByKey
+        .keySet()
+        .removeAll(clusterMounts.snapshot().readRecords(checkOutsByKey.keySet()).keySet());
+    return List.copyOf(checkOutsByKey.values());
   }
 
   /**
@@ -57,10 +62,11 @@ public record LibraryAccounts(PauseContent pause, SnapshotMounts cluster) {
   public Map<String, FullPath> conflicts() throws IOException {
     Map<String, FullPath> conflicts = new HashMap<>();
     for (PauseItem library : libraries()) {
-      List<String> own = accountsAfter(library);
-      managersAfter(library.mount())
+      List<String> libraryAccounts = accountsAfterPause(library);
+      accountsByManager(library.mount())
           .forEach((name, accounts) -> {
-            if (!name.equals(library.name()) && !Collections.disjoint(own, accounts)) {
+            if (!name.equals(library.relativeKey())
+                && !Collections.disjoint(libraryAccounts, accounts)) {
               conflicts.put(library.path(), library.mount().path().resolve(name));
             }
           });
@@ -69,27 +75,30 @@ public record LibraryAccounts(PauseContent pause, SnapshotMounts cluster) {
   }
 
   private List<PauseItem> libraries() {
-    return pause.items().stream().filter(PauseItem::isLibrary).toList();
+    return pauseContent.items().stream().filter(PauseItem::isLibrary).toList();
   }
 
-  private Map<String, List<String>> managersAfter(NamespacedMount engine) throws IOException {
+  private Map<String, List<String>> accountsByManager(NamespacedMount engine) throws IOException {
     Map<String, List<String>> managers = new TreeMap<>();
-    cluster
+    clusterMounts
         .namespaceContaining(engine)
         .readEntries(engine.entry(), LIBRARY_OR_STATIC_ROLE)
-        .forEach((name, stored) -> managers.put(name, accountsOf(stored)));
-    for (PauseItem item : pause.items()) {
+        .forEach((name, storedRecord) -> managers.put(name, accountsOf(storedRecord)));
+    for (PauseItem item : pauseContent.items()) {
       if (item.mount().uuid().equals(engine.uuid())
-          && LIBRARY_OR_STATIC_ROLE.matcher(item.name()).matches()) {
-        managers.put(item.name(), accountsAfter(item));
+          && LIBRARY_OR_STATIC_ROLE.matcher(item.relativeKey()).matches()) {
+        managers.put(item.relativeKey(), accountsAfterPause(item));
       }
     }
     return managers;
   }
 
-  private static List<String> accountsAfter(PauseItem item) throws IOException {
-    Optional<byte[]> stored = item.records().stream().findFirst().flatMap(RecordChange::after);
-    return stored.isEmpty() ? List.of() : accountsOf(StoredJson.parse(item.path(), stored.get()));
+  private static List<String> accountsAfterPause(PauseItem item) throws IOException {
+    Optional<byte[]> storedRecord =
+        item.recordChanges().stream().findFirst().flatMap(RecordChange::after);
+    return storedRecord.isEmpty()
+        ? List.of()
+        : accountsOf(StoredJson.parse(item.path(), storedRecord.get()));
   }
 
   private static List<String> accountsOf(JsonObject manager) {

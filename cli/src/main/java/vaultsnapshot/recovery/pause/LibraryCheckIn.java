@@ -19,11 +19,13 @@ public final class LibraryCheckIn {
    * Returns the accounts that are checked out without a borrower. Only a recovery leaves accounts
    * in that state.
    */
-  private static List<String> heldAccounts(DataApi api, String engine, String library)
-      throws VaultException, InterruptedException {
+  private static List<String> readAccountsAwaitingCheckIn(
+      DataApi api, String engine, String library) throws VaultException, InterruptedException {
     JsonObject status = api.read(engine + "library/" + library + "/status").orElse(Json.of());
-    JsonObject held = Json.of("available", false);
-    return status.keySet().stream().filter(account -> held.equals(status.get(account))).toList();
+    JsonObject statusWithoutBorrower = Json.of("available", false);
+    return status.keySet().stream()
+        .filter(account -> statusWithoutBorrower.equals(status.get(account)))
+        .toList();
   }
 
   /**
@@ -35,7 +37,7 @@ public final class LibraryCheckIn {
     String path = engine + "library/manage/" + library + "/check-in";
     List<String> accounts = List.of("ACCOUNTS");
     try {
-      accounts = heldAccounts(api, engine, library);
+      accounts = readAccountsAwaitingCheckIn(api, engine, library);
       if (!accounts.isEmpty()) {
         api.write(path, Json.of("service_account_names", accounts));
       }

@@ -14,7 +14,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.PollingClock;
-import vaultsnapshot.recovery.cluster.Standbys;
+import vaultsnapshot.recovery.cluster.StandbyCheck;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
@@ -29,94 +29,96 @@ import vaultsnapshot.vault.DataApi;
  *     each recovered mount and item. The list is empty for a mount or item that works
  * @param unreadablePaths the paths of the items that couldn't be read back through the API, which
  *     doesn't count as a failure
- * @param standbys the standby nodes that need the user's attention
+ * @param standbyProblems the standby nodes that need the user's attention
  */
 public record PauseCheck(
     Map<String, List<String>> problems,
     List<String> unreadablePaths,
-    List<Standbys.StandbyProblem> standbys) {
+    List<StandbyCheck.StandbyProblem> standbyProblems) {
   /**
    * Finishes the recovery after the restore: unlocks users, rotates static roles, and makes
    * standbys reload what has changed. It then verifies each item, mount and node.
    */
   public static PauseCheck finishAndVerify(
-      VaultSession before, PausePlan plan, ItemReadBack readBack)
+      VaultSession sessionBeforePause, PausePlan plan, ItemReadBack readBack)
       throws IOException, InterruptedException {
     VaultSession cluster =
-        before.withActiveNode(before.vault().findActiveNode(plan.target().addresses()));
+        sessionBeforePause.withActiveNode(
+            sessionBeforePause.vault().findActiveNode(plan.target().addresses()));
     Map<String, List<String>> problems = new LinkedHashMap<>();
-    Set<Standbys.ExpectedValue> expected = new LinkedHashSet<>();
+    Set<StandbyCheck.ExpectedValue> expectedValues = new LinkedHashSet<>();
     for (PauseItem policy : plan.items().stream().filter(PauseItem::isPolicy).toList()) {
       refreshPolicyOnStandbys(DataApi.of(cluster, policy.mount().namespace()), policy)
-          .ifPresent(expected::add);
+          .ifPresent(expectedValues::add);
     }
     // Unlock users before the mounts are tuned below. Tuning a recovered mount can make an OpenBao
     // standby reload everything, and the standby then keeps any lockouts that it finds.
     for (PauseItem item : plan.items()) {
       problems.put(item.path(), item.finishRecovery(DataApi.of(cluster, item.mount().namespace())));
-      expected.add(Standbys.ExpectedValue.of(item.mount()));
+      expectedValues.add(StandbyCheck.ExpectedValue.of(item.mount()));
     }
     // Handle the mounts that were moved aside first: a standby must learn that their old paths are
     // free before it can load the recovered mounts there.
-    for (NamespacedMount mount : plan.merge().movedAside()) {
-      List<String> found =
+    for (NamespacedMount mount : plan.merge().movedAsideMounts()) {
+      List<String> mountProblems =
           RestoredMount.loadOnStandbysAndCheck(
               DataApi.of(cluster, mount.namespace()), mount.entry());
-      if (!found.isEmpty()) {
-        problems.put(mount.pathText(), found);
+      if (!mountProblems.isEmpty()) {
+        problems.put(mount.pathText(), mountProblems);
       }
-      expected.add(Standbys.ExpectedValue.of(mount));
+      expectedValues.add(StandbyCheck.ExpectedValue.of(mount));
     }
     for (NamespacedMount mount : plan.mounts()) {
       problems.put(
           mount.pathText(),
           RestoredMount.finishRecovery(DataApi.of(cluster, mount.namespace()), mount.entry()));
-      expected.add(Standbys.ExpectedValue.of(mount));
+      expectedValues.add(StandbyCheck.ExpectedValue.of(mount));
     }
 
-    ItemReadBack.Result read = readBack.finish(cluster);
+    ItemReadBack.Result readBackResult = readBack.verifyAfterRestore(cluster);
     for (ExpectedItem item : plan.expectedItems()) {
-      String owner = item.reportedPath();
+      String reportedPath = item.reportedPath();
       // Report a failed read-back only if the item or mount has no other problem. An earlier one,
       // such as a missing plugin, is the more likely cause.
-      if (problems.getOrDefault(owner, List.of()).isEmpty()) {
-        Optional.ofNullable(read.problems().get(item))
-            .ifPresent(problem -> problems.put(owner, List.of(problem)));
+      if (problems.getOrDefault(reportedPath, List.of()).isEmpty()) {
+        Optional.ofNullable(readBackResult.problems().get(item))
+            .ifPresent(problem -> problems.put(reportedPath, List.of(problem)));
       }
     }
     if (plan.standbysServeReads()) {
-      expected.addAll(announceIdentities(cluster, plan.items()));
+      expectedValues.addAll(refreshIdentitiesOnStandbys(cluster, plan.items()));
     }
     return new PauseCheck(
         problems,
-        read.unreadablePaths(),
-        new Standbys(cluster, plan.target(), PollingClock.REAL_TIME).check(List.copyOf(expected)));
+        readBackResult.unreadablePaths(),
+        new StandbyCheck(cluster, plan.target(), PollingClock.REAL_TIME)
+            .findProblems(List.copyOf(expectedValues)));
   }
 
   /**
    * Sends a write without changes for each recovered entity and group, because OpenBao standbys
    * reload them only when they are written. Returns what the standbys should show afterwards.
    */
-  private static List<Standbys.ExpectedValue> announceIdentities(
+  private static List<StandbyCheck.ExpectedValue> refreshIdentitiesOnStandbys(
       VaultSession cluster, List<PauseItem> items) throws IOException, InterruptedException {
-    List<Standbys.ExpectedValue> expected = new ArrayList<>();
-    for (boolean entities : List.of(true, false)) {
+    List<StandbyCheck.ExpectedValue> expectedValues = new ArrayList<>();
+    for (boolean isEntityPass : List.of(true, false)) {
       for (PauseItem item : items) {
-        for (IdentityChange change : item.identities()) {
+        for (IdentityChange change : item.identityChanges()) {
           Optional<Identity> identity =
-              change.after().filter(after -> after.isEntity() == entities);
+              change.after().filter(after -> after.isEntity() == isEntityPass);
           if (identity.isPresent()) {
             String path = item.mount().entry().path() + identity.get().idPath();
-            JsonObject unchanged = entities ? Json.of() : Json.of("type", identity.get().type());
-            refreshOnStandbys(
-                () -> DataApi.of(cluster, item.mount().namespace()).write(path, unchanged));
-            expected.add(
-                new Standbys.ExpectedValue(item.mount().namespace(), path, "id", change.id()));
+            JsonObject noOpBody = isEntityPass ? Json.of() : Json.of("type", identity.get().type());
+            writeIgnoringVaultError(
+                () -> DataApi.of(cluster, item.mount().namespace()).write(path, noOpBody));
+            expectedValues.add(
+                new StandbyCheck.ExpectedValue(item.mount().namespace(), path, "id", change.id()));
           }
         }
       }
     }
-    return expected;
+    return expectedValues;
   }
 
   /**
@@ -124,23 +126,27 @@ public record PauseCheck(
    * show afterwards. OpenBao standbys enforce the previous text until such a write, which also puts
    * the policy into Vault's audit log.
    */
-  private static Optional<Standbys.ExpectedValue> refreshPolicyOnStandbys(
+  private static Optional<StandbyCheck.ExpectedValue> refreshPolicyOnStandbys(
       DataApi api, PauseItem item) throws IOException, InterruptedException {
-    String path = item.name().replaceFirst("^policy/", PolicyName.API_PREFIX);
+    String path = item.relativeKey().replaceFirst("^policy/", PolicyName.API_PREFIX);
     Optional<String> text =
-        Json.text(StoredJson.parse(path, item.records().getFirst().after().orElseThrow()), "Raw");
-    refreshOnStandbys(() -> {
-      JsonObject live = api.read(path).orElse(Json.of());
-      if (Json.text(live, "policy").equals(text)) {
-        Json.wholeNumber(live, "version").ifPresent(version -> live.addProperty("cas", version));
-        live.keySet().removeAll(Set.of("name", "version", "modified"));
-        api.write(path, live);
+        Json.text(
+            StoredJson.parse(path, item.recordChanges().getFirst().after().orElseThrow()), "Raw");
+    writeIgnoringVaultError(() -> {
+      JsonObject livePolicy = api.read(path).orElse(Json.of());
+      if (Json.text(livePolicy, "policy").equals(text)) {
+        Json.wholeNumber(livePolicy, "version")
+            .ifPresent(version -> livePolicy.addProperty("cas", version));
+        livePolicy.keySet().removeAll(Set.of("name", "version", "modified"));
+        api.write(path, livePolicy);
       }
     });
-    return text.map(wanted -> new Standbys.ExpectedValue(api.namespace(), path, "policy", wanted));
+    return text.map(
+        policyText -> new StandbyCheck.ExpectedValue(api.namespace(), path, "policy", policyText));
   }
 
-  private static void refreshOnStandbys(IoRunnable write) throws IOException, InterruptedException {
+  private static void writeIgnoringVaultError(IoRunnable write)
+      throws IOException, InterruptedException {
     try {
       write.run();
     } catch (VaultException failure) {

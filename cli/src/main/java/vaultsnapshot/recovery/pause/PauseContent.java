@@ -24,8 +24,8 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  *
  * @param mounts the mounts that are recovered as a whole
  * @param omittedStorageKeys the storage keys of the records in those mounts that aren't recovered
- * @param movedAside the new path of each current mount that is moved to make room for a recovered
- *     mount, by mount UUID
+ * @param movedAsidePaths the new path of each current mount that is moved to make room for a
+ *     recovered mount, by mount UUID
  * @param items the items that are recovered individually
  * @param dependentChanges changes to other storage records that the items require, such as the CA
  *     chains of other issuers. If an item changes the same record itself, the item's change wins
@@ -33,7 +33,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 public record PauseContent(
     List<NamespacedMount> mounts,
     Set<String> omittedStorageKeys,
-    Map<String, String> movedAside,
+    Map<String, String> movedAsidePaths,
     List<PauseItem> items,
     List<RecordChange> dependentChanges) {
 
@@ -45,14 +45,14 @@ public record PauseContent(
   }
 
   public static PauseContent join(List<PauseContent> parts) {
-    Map<String, String> movedAside = new HashMap<>();
-    parts.forEach(part -> movedAside.putAll(part.movedAside));
+    Map<String, String> movedAsidePaths = new HashMap<>();
+    parts.forEach(part -> movedAsidePaths.putAll(part.movedAsidePaths));
     return new PauseContent(
         parts.stream().flatMap(part -> part.mounts.stream()).toList(),
         parts.stream()
             .flatMap(part -> part.omittedStorageKeys.stream())
             .collect(Collectors.toSet()),
-        movedAside,
+        movedAsidePaths,
         parts.stream().flatMap(part -> part.items.stream()).toList(),
         parts.stream().flatMap(part -> part.dependentChanges.stream()).toList());
   }
@@ -72,9 +72,10 @@ public record PauseContent(
     for (PauseItem item : items) {
       if (item.isPolicy() && item.mount().namespace().isEmpty()) {
         policies.put(
-            new PolicyName(item.name().substring(item.name().indexOf('/') + 1)),
+            new PolicyName(item.relativeKey().substring(item.relativeKey().indexOf('/') + 1)),
             PolicyText.of(
-                StoredJson.parse(item.path(), item.records().getFirst().after().orElseThrow())));
+                StoredJson.parse(
+                    item.path(), item.recordChanges().getFirst().after().orElseThrow())));
       }
     }
     return policies;
@@ -85,20 +86,22 @@ public record PauseContent(
   }
 
   /** Returns the changes to merge into the fresh snapshot. */
-  SnapshotMerge.Changes changes(SnapshotMounts cluster) throws IOException {
-    List<RecordChange> all = new ArrayList<>(records());
-    all.addAll(new LibraryAccounts(this, cluster).missingCheckOuts());
-    return new SnapshotMerge.Changes(mounts, omittedStorageKeys, movedAside, all, identities());
+  SnapshotMerge.Changes changes(SnapshotMounts clusterMounts) throws IOException {
+    List<RecordChange> allChanges = new ArrayList<>(recordChanges());
+    allChanges.addAll(new LibraryAccounts(this, clusterMounts).missingCheckOuts());
+    return new SnapshotMerge.Changes(
+        mounts, omittedStorageKeys, movedAsidePaths, allChanges, identityChanges());
   }
 
-  List<RecordChange> records() {
+  List<RecordChange> recordChanges() {
     return Stream.concat(
-            dependentChanges.stream(), items.stream().flatMap(item -> item.records().stream()))
+            dependentChanges.stream(),
+            items.stream().flatMap(item -> item.recordChanges().stream()))
         .toList();
   }
 
-  public List<IdentityChange> identities() {
-    return items.stream().flatMap(item -> item.identities().stream()).toList();
+  public List<IdentityChange> identityChanges() {
+    return items.stream().flatMap(item -> item.identityChanges().stream()).toList();
   }
 
   /** Returns a fixed text, to keep the cluster's data out of logs and error messages. */
@@ -109,24 +112,25 @@ public record PauseContent(
 
   /** Returns the AppRole secret IDs that this pause recovers from the given snapshot. */
   public List<SecretId> secretIdsFrom(SnapshotMounts older) throws IOException {
-    Set<String> written =
-        records().stream()
+    Set<String> writtenKeys =
+        recordChanges().stream()
             .filter(record -> record.after().isPresent())
             .map(RecordChange::key)
             .collect(Collectors.toSet());
-    Set<String> whole = appRoleFolders(older, mounts.stream());
+    Set<String> wholeMountPrefixes = appRolePrefixes(older, mounts.stream());
     return SecretId.readAll(
         older.snapshot(),
         List.copyOf(
-            appRoleFolders(
+            appRolePrefixes(
                 older, Stream.concat(mounts.stream(), items.stream().map(PauseItem::mount)))),
         key ->
-            written.contains(key)
-                || (whole.stream().anyMatch(key::startsWith) && !omittedStorageKeys.contains(key)),
+            writtenKeys.contains(key)
+                || (wholeMountPrefixes.stream().anyMatch(key::startsWith)
+                    && !omittedStorageKeys.contains(key)),
         Instant.now());
   }
 
-  private static Set<String> appRoleFolders(SnapshotMounts older, Stream<NamespacedMount> mounts) {
+  private static Set<String> appRolePrefixes(SnapshotMounts older, Stream<NamespacedMount> mounts) {
     return mounts
         .filter(mount -> mount.entry().type().equals("approle"))
         .flatMap(mount -> older.byUuid(mount.uuid()).stream())

@@ -20,20 +20,21 @@ public final class PauseDamage {
    * Fails if the running cluster has damaged records that could leave it sealed. A pause restores
    * the cluster's own data, so the active node would load those records again.
    */
-  static void requireSafe(CurrentCluster cluster) throws ExplainedException {
-    List<DamagedRecord> dangerous =
-        KnownDamage.hiddenBy(cluster.snapshot()).recordsThatMayBlockUnseal();
-    if (dangerous.isEmpty()) {
+  static void requireClusterCanUnseal(CurrentCluster cluster) throws ExplainedException {
+    List<DamagedRecord> dangerousRecords =
+        KnownDamage.hiddenByView(cluster.snapshot()).recordsThatMayBlockUnseal();
+    if (dangerousRecords.isEmpty()) {
       return;
     }
-    String wayOut =
-        dangerous.stream().allMatch(DamagedRecord::isLease)
+    String repairAdvice =
+        dangerousRecords.stream().allMatch(DamagedRecord::isLease)
             ? "To remove these leases, stop your clients, take a new snapshot, and restore it with 'vault-snapshot restore %s'"
                 .formatted(DamagedRecordsInRestore.SKIP_LEASES_OPTION)
             : "To repair the cluster, restore an older snapshot that passes 'vault-snapshot verify --decrypt'";
     throw new ExplainedException(
         "This plan needs a pause, which could leave the cluster sealed, because the running cluster has damaged records:\n%s\nNothing was changed. A restart or a leader change is just as dangerous. %s (%s)."
-            .formatted(DamagedRecord.formatList(dangerous), wayOut, KnownDamage.MANUAL_PAGE));
+            .formatted(
+                DamagedRecord.formatList(dangerousRecords), repairAdvice, KnownDamage.MANUAL_PAGE));
   }
 
   /**
@@ -46,20 +47,21 @@ public final class PauseDamage {
       SnapshotMounts older, PauseContent content, Predicate<String> isWanted)
       throws DamagedArchiveException {
     List<String> prefixes = content.mounts().stream().map(older::storagePrefixOf).toList();
-    List<DamagedRecord> written =
-        KnownDamage.hiddenBy(older.snapshot()).records().stream()
+    List<DamagedRecord> damagedRecords =
+        KnownDamage.hiddenByView(older.snapshot()).records().stream()
             .filter(record -> prefixes.stream().anyMatch(record.key()::startsWith))
             .filter(record ->
                 record.risk() != DamagedRecord.Risk.OWN_ITEM || isWanted.test(record.path()))
             .toList();
-    if (written.isEmpty()) {
+    if (damagedRecords.isEmpty()) {
       return;
     }
-    boolean areItems =
-        written.stream().allMatch(record -> record.risk() == DamagedRecord.Risk.OWN_ITEM);
-    throw DamagedArchiveException.withDamagedRecords(
+    boolean affectsOnlyItems =
+        damagedRecords.stream().allMatch(record -> record.risk() == DamagedRecord.Risk.OWN_ITEM);
+    throw DamagedArchiveException.forDamagedRecords(
         "the pause would write records that can't be decrypted:\n%s\nNothing was changed. Use an older snapshot, or leave out %s with --exclude."
             .formatted(
-                DamagedRecord.formatList(written), areItems ? "these items" : "their mounts"));
+                DamagedRecord.formatList(damagedRecords),
+                affectsOnlyItems ? "these items" : "their mounts"));
   }
 }

@@ -22,59 +22,63 @@ import vaultsnapshot.vault.DataApi;
  *
  * @param path the item's Vault path, including its namespace
  * @param mount the item's mount in the running cluster
- * @param name the storage key of the item's main record, relative to the mount, or empty for an
- *     entity or group
- * @param login the username or role ID that Vault may have locked out after failed logins, if the
- *     item has one
+ * @param relativeKey the storage key of the item's main record, relative to the mount, or empty for
+ *     an entity or group
+ * @param lockoutName the username or role ID that Vault may have locked out after failed logins, if
+ *     the item has one
  * @param hasOldCredentials whether the item gets the snapshot's credentials instead of keeping the
  *     current ones. A database or directory may no longer accept them
- * @param identities the change to this entity or group, or empty for other items
+ * @param identityChanges the change to this entity or group, or empty for other items
  */
 public record PauseItem(
     String path,
     NamespacedMount mount,
-    String name,
-    Optional<Secret> login,
+    String relativeKey,
+    Optional<Secret> lockoutName,
     boolean hasOldCredentials,
-    List<RecordChange> records,
-    List<IdentityChange> identities) {
+    List<RecordChange> recordChanges,
+    List<IdentityChange> identityChanges) {
 
   /**
    * Creates an item from the comparison of its storage records in the snapshot and in the cluster.
    * A static role that gets its old password is marked as needing a rotation.
    */
   public static PauseItem of(
-      String path, NamespacedMount mount, StoredItem item, RecordComparison records) {
-    List<RecordChange> changes = records.changes(path, mount.uuid());
+      String path, NamespacedMount mount, StoredItem item, RecordComparison comparison) {
+    List<RecordChange> changes = comparison.recordChanges(path, mount.uuid());
     boolean hasStalePassword =
-        records.revertsCredentials()
+        comparison.revertsCredentials()
             && StalePasswords.hasStaticRoles(mount.entry())
-            && item.parsedKey().relativeKey().startsWith(StalePasswords.STATIC_ROLES);
+            && item.parsedKey().relativeKey().startsWith(StalePasswords.STATIC_ROLE_PREFIX);
     return new PauseItem(
         path,
         mount,
         item.parsedKey().relativeKey(),
-        records.lockoutName(mount.entry()),
-        records.revertsCredentials(),
-        hasStalePassword ? changes.stream().map(PauseItem::markStale).toList() : changes,
+        comparison.userLockoutName(mount.entry()),
+        comparison.revertsCredentials(),
+        hasStalePassword
+            ? changes.stream().map(PauseItem::withStalePasswordMark).toList()
+            : changes,
         List.of());
   }
 
-  private static RecordChange markStale(RecordChange role) {
+  private static RecordChange withStalePasswordMark(RecordChange role) {
     return new RecordChange(
-        role.item(),
-        role.mountId(),
+        role.itemPath(),
+        role.mountUuid(),
         role.key(),
         role.before(),
-        role.after().map(StalePasswords::markRole));
+        role.after().map(StalePasswords::withRotationMark));
   }
 
   boolean isPolicy() {
-    return mount.entry().typeWithoutNsPrefix().equals("system") && name.startsWith("policy/");
+    return mount.entry().typeWithoutNsPrefix().equals("system")
+        && relativeKey.startsWith("policy/");
   }
 
   boolean isLibrary() {
-    return StalePasswords.hasLibraries(mount.entry()) && name.startsWith(StalePasswords.LIBRARIES);
+    return StalePasswords.hasLibraries(mount.entry())
+        && relativeKey.startsWith(StalePasswords.LIBRARY_PREFIX);
   }
 
   /**
@@ -84,11 +88,11 @@ public record PauseItem(
    * or group that was removed.
    */
   public boolean isCachedByStandbys() {
-    if (!identities.isEmpty()) {
-      return identities.stream().anyMatch(change -> change.after().isEmpty());
+    if (!identityChanges.isEmpty()) {
+      return identityChanges.stream().anyMatch(change -> change.after().isEmpty());
     }
     return mount.entry().isUserMounted()
-        ? !name.matches("(?s)(roles?|static-role|user|key)/.*")
+        ? !relativeKey.matches("(?s)(roles?|static-role|user|key)/.*")
         : !isPolicy();
   }
 
@@ -97,11 +101,11 @@ public record PauseItem(
    * role that may be locked out, or a static role with an outdated password.
    */
   public boolean needsUnlockOrRotation() {
-    return login.isPresent() || needsRotation();
+    return lockoutName.isPresent() || needsRotation();
   }
 
   private boolean needsRotation() {
-    return hasOldCredentials && name.startsWith("static-role/");
+    return hasOldCredentials && relativeKey.startsWith("static-role/");
   }
 
   /**
@@ -111,21 +115,21 @@ public record PauseItem(
    */
   public List<String> finishRecovery(DataApi api) throws InterruptedException {
     Mount entry = mount.entry();
-    String last = name.substring(name.indexOf('/') + 1);
-    if (login.isPresent()) {
+    String itemName = relativeKey.substring(relativeKey.indexOf('/') + 1);
+    if (lockoutName.isPresent()) {
       return unlock(api, entry).stream().toList();
     }
     if (isLibrary()) {
-      return LibraryCheckIn.run(api, entry.path(), last).stream().toList();
+      return LibraryCheckIn.run(api, entry.path(), itemName).stream().toList();
     }
     if (needsRotation()) {
-      return RestoredMount.rotatePassword(api, entry.path(), last).stream().toList();
+      return RestoredMount.rotatePassword(api, entry.path(), itemName).stream().toList();
     }
-    if (entry.type().equals("pki") && name.startsWith("config/issuer/")) {
-      return RestoredMount.buildRevocationLists(api, entry.path()).stream().toList();
+    if (entry.type().equals("pki") && relativeKey.startsWith("config/issuer/")) {
+      return RestoredMount.rebuildCrls(api, entry.path()).stream().toList();
     }
-    return hasOldCredentials && entry.type().equals("database") && name.startsWith("config/")
-        ? RestoredMount.testConnection(api, entry.path(), last).stream().toList()
+    return hasOldCredentials && entry.type().equals("database") && relativeKey.startsWith("config/")
+        ? RestoredMount.testConnection(api, entry.path(), itemName).stream().toList()
         : List.of();
   }
 
@@ -138,30 +142,31 @@ public record PauseItem(
     try {
       // Vault 1.12 and earlier have no lockouts, so this endpoint is missing and there is nothing
       // to unlock.
-      Optional<JsonObject> locked =
-          login.isPresent() ? api.read("sys/locked-users") : Optional.empty();
-      if (locked.isPresent() && !UrlPaths.worksInCommand(endpoint + login.get().value())) {
-        boolean mountHasLockouts = locked.get().toString().contains(mount.accessor());
+      Optional<JsonObject> lockedUsers =
+          lockoutName.isPresent() ? api.read("sys/locked-users") : Optional.empty();
+      if (lockedUsers.isPresent()
+          && !UrlPaths.worksInCommand(endpoint + lockoutName.get().value())) {
+        boolean mountHasLockouts = lockedUsers.get().toString().contains(mount.accessor());
         return mountHasLockouts
             ? Optional.of(
                 "%s was recovered, but may be locked out after failed logins. Vault can't unlock a name or role ID that doesn't fit in a URL, so wait until the lockout ends."
                     .formatted(path))
             : Optional.empty();
       }
-      if (locked.isPresent()) {
-        JsonObject secret = Json.of("login", login.get().value());
-        api.write(endpoint + login.get().value(), secret, secret);
+      if (lockedUsers.isPresent()) {
+        JsonObject redactedFields = Json.of("login", lockoutName.get().value());
+        api.write(endpoint + lockoutName.get().value(), redactedFields, redactedFields);
       }
       return Optional.empty();
     } catch (VaultException failure) {
       // A role ID is a credential, so the suggested command looks it up instead of containing it.
       String arguments =
-          name.startsWith("user/")
-              ? api.vaultCliArguments(endpoint + name.substring("user/".length()))
+          relativeKey.startsWith("user/")
+              ? api.vaultCliArguments(endpoint + relativeKey.substring("user/".length()))
               : "%s\"$(vault read -field=role_id %s)\""
                   .formatted(
                       api.vaultCliArguments(endpoint),
-                      api.vaultCliArguments(entry.path() + name + "/role-id"));
+                      api.vaultCliArguments(entry.path() + relativeKey + "/role-id"));
       return Optional.of(
           "%s was recovered, but its login lockout couldn't be cleared: %s If failed logins have locked it out, run: vault write -force %s"
               .formatted(path, Failures.messageAsSentence(failure), arguments));

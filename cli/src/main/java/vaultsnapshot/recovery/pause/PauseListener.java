@@ -23,7 +23,7 @@ public interface PauseListener {
    * Called when the pause is postponed by this long, to let upcoming lease expiries and password
    * rotations finish first.
    */
-  void onPostponed(Duration time);
+  void onPostponed(Duration duration);
 
   /** Called when a restore attempt was aborted because of this cluster activity. */
   void onAttemptAborted(Activity activity);
@@ -32,13 +32,14 @@ public interface PauseListener {
    * Reports how long the clients have been paused so far. It is called repeatedly during each wait,
    * possibly by several threads at once.
    */
-  void onPausedFor(Duration time);
+  void onPausedFor(Duration duration);
 
   /**
    * Called when the pause can't be ended yet and the command keeps trying: for the first failure,
    * and for the first 403.
    *
-   * @param first the failure that stopped the restore, if there was one and it wasn't reported yet
+   * @param restoreFailure the failure that stopped the restore, if there was one and it wasn't
+   *     reported yet
    */
-  void onCannotEndYet(Optional<Exception> first, IOException reason);
+  void onCannotEndPauseYet(Optional<Exception> restoreFailure, IOException reason);
 }

@@ -9,7 +9,7 @@ import vaultsnapshot.recovery.cluster.InFlightRequests;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
 import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.cluster.SelfSealedNamespace;
-import vaultsnapshot.recovery.cluster.Standbys;
+import vaultsnapshot.recovery.cluster.StandbyCheck;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
 import vaultsnapshot.recovery.restore.check.TargetCheck;
@@ -43,49 +43,49 @@ public record PausePlan(
     SnapshotMerge merge,
     boolean canListInFlightRequests,
     List<String> auditDevices,
-    List<Standbys.StandbyProblem> unavailableStandbys,
+    List<StandbyCheck.StandbyProblem> unavailableStandbys,
     List<SelfSealedNamespace> selfSealedNamespaces,
     List<TargetWarning> warnings,
     PauseSchedule schedule) {
   /** Plans the pause, and runs its preflight checks against the cluster. */
-  public static PausePlan of(CurrentCluster cluster, OpenSnapshot older, PauseContent content)
+  public static PausePlan prepare(CurrentCluster cluster, OpenSnapshot older, PauseContent content)
       throws IOException, InterruptedException {
-    return of(cluster, older, content, PollingClock.REAL_TIME);
+    return prepare(cluster, older, content, PollingClock.REAL_TIME);
   }
 
-  static PausePlan of(
+  static PausePlan prepare(
       CurrentCluster cluster, OpenSnapshot older, PauseContent content, PollingClock polling)
       throws IOException, InterruptedException {
-    PauseDamage.requireSafe(cluster);
+    PauseDamage.requireClusterCanUnseal(cluster);
     List<NamespacedMount> mounts = content.mounts();
     SnapshotMerge merge =
         SnapshotMerge.prepare(cluster.snapshot(), older, content.changes(cluster.mounts()));
-    List<Mount> added = mounts.stream().map(NamespacedMount::entry).toList();
-    VaultSession active = ActiveNodeRoute.pinForPause(cluster.session(), cluster.target());
+    List<Mount> addedMounts = mounts.stream().map(NamespacedMount::entry).toList();
+    VaultSession pinnedSession = ActiveNodeRoute.pinForPause(cluster.session(), cluster.target());
     List<TargetWarning> warnings =
         new ArrayList<>(
             TargetCheck.runAll(
-                active,
+                pinnedSession,
                 cluster.target(),
                 new IncomingSnapshot.MadeForTarget(
-                    versionOfMerge(cluster, older),
-                    MountTableSize.with(cluster.snapshot(), added),
+                    versionOfMergedRecords(cluster, older),
+                    MountTableSize.afterAdding(cluster.snapshot(), addedMounts),
                     cluster.snapshot())));
     NetworkSpeed network =
         NetworkSpeed.measure(
             cluster.session(), cluster.sizeBytes() + merge.addedBytes(), polling.clock());
-    PauseSchedule schedule = PauseSchedule.of(cluster, active, network, polling);
-    UploadCheck.run(active, network, schedule.countingTime()).ifPresent(warnings::add);
+    PauseSchedule schedule = PauseSchedule.of(cluster, pinnedSession, network, polling);
+    UploadCheck.run(pinnedSession, network, schedule.metricsWaitTime()).ifPresent(warnings::add);
     return new PausePlan(
         cluster,
         mounts,
         content.items(),
         ExpectedItem.allOf(content, older, cluster.mounts()),
         merge,
-        new InFlightRequests(active, polling).areVisible(),
-        AuditDevices.describe(cluster.snapshot()),
-        new Standbys(cluster.session(), cluster.target(), polling).findUnavailable(),
-        SelfSealedNamespace.findAll(cluster.session(), cluster.target()),
+        new InFlightRequests(pinnedSession, polling).probeCanList(),
+        AuditDevices.describeAll(cluster.snapshot()),
+        new StandbyCheck(cluster.session(), cluster.target(), polling).findUnavailable(),
+        SelfSealedNamespace.listAll(cluster.session(), cluster.target()),
         warnings,
         schedule);
   }
@@ -94,18 +94,18 @@ public record PausePlan(
    * Returns the version whose format the recovered records have. From a newer version than the
    * cluster's, {@link SnapshotMerge} accepts only records in the cluster's own format.
    */
-  private static ServerVersion versionOfMerge(CurrentCluster cluster, OpenSnapshot older)
+  private static ServerVersion versionOfMergedRecords(CurrentCluster cluster, OpenSnapshot older)
       throws IOException {
-    ServerVersion own = ServerVersion.of(cluster.snapshot());
-    ServerVersion recovered = ServerVersion.of(older);
-    return own.isOlderThan(recovered) ? own : recovered;
+    ServerVersion clusterVersion = ServerVersion.of(cluster.snapshot());
+    ServerVersion snapshotVersion = ServerVersion.of(older);
+    return clusterVersion.isOlderThan(snapshotVersion) ? clusterVersion : snapshotVersion;
   }
 
   /**
    * Returns a copy of this plan whose last attempt restores the snapshot even if that loses
    * clients' writes.
    */
-  public PausePlan allowingLostWrites() {
+  public PausePlan withLostWritesAllowed() {
     return new PausePlan(
         cluster,
         mounts,
@@ -117,7 +117,7 @@ public record PausePlan(
         unavailableStandbys,
         selfSealedNamespaces,
         warnings,
-        schedule.allowingLostWrites());
+        schedule.withLostWritesAllowed());
   }
 
   public TargetCluster target() {
@@ -129,14 +129,14 @@ public record PausePlan(
    * doesn't clear their caches.
    */
   public boolean standbysServeReads() {
-    return target().isOpenBao() && !target().standbys().isEmpty();
+    return target().isOpenBao() && !target().standbyAddresses().isEmpty();
   }
 
   /**
    * Returns the paths of the items that OpenBao standbys serve from a stale cache until they are
    * restarted.
    */
-  public List<String> cachedItems() {
+  public List<String> pathsCachedByStandbys() {
     return standbysServeReads()
         ? items.stream().filter(PauseItem::isCachedByStandbys).map(PauseItem::path).toList()
         : List.of();

@@ -12,15 +12,15 @@ import vaultsnapshot.recovery.restore.send.RestoreEffect;
  * What {@link PausedRestore} has done.
  *
  * @param failure the first failure, if any. Cleanup failures never replace it
- * @param length the time from the first request of the pause to its last one
+ * @param duration the time from the first request of the pause to its last one
  * @param activity what the cluster did during the last attempt. After a successful restore, it
  *     includes writes only if the user allowed losing them
  */
 public record PauseResult(
     RestoreEffect effect,
     Optional<Exception> failure,
-    PauseState pause,
-    Duration length,
+    PauseState pauseState,
+    Duration duration,
     Activity activity) {
   public boolean hasLostWrites() {
     return !activity.isQuiet();

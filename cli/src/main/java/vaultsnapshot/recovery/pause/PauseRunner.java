@@ -11,7 +11,7 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.PollingClock;
-import vaultsnapshot.recovery.cluster.Standbys;
+import vaultsnapshot.recovery.cluster.StandbyCheck;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PlanNotice;
@@ -30,28 +30,28 @@ import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 public final class PauseRunner implements PauseWriter {
   private final ClusterConnection connection;
   private final PausePlan plan;
-  private final Task<Path> newBackupFile;
+  private final Task<Path> backupFileCreator;
   private final Listener listener;
 
   /** Receives the progress events of a pause, in the order in which these methods are declared. */
   public interface Listener {
     /** Returns the listener for the restore itself. */
-    PauseListener duringRestore();
+    PauseListener restoreListener();
 
     /** The restore is over, whether or not it has succeeded. */
-    void onEnded(PauseResult result);
+    void onRestoreEnded(PauseResult result);
 
     /**
      * Called after the backup from just before the restore was deleted, because the cluster is
      * unchanged.
      */
-    void deletedBackup() throws IOException;
+    void onBackupDeleted() throws IOException;
 
     /**
      * Called when the backup from just before the restore is kept, because the cluster may have
      * changed.
      */
-    void keptBackup(Path backup, PauseResult result);
+    void onBackupKept(Path backup, PauseResult result);
 
     void onChecking();
 
@@ -60,27 +60,30 @@ public final class PauseRunner implements PauseWriter {
     /**
      * Called just before the runner throws an exception, if the cluster may already have changed.
      */
-    void stoppedEarly();
+    void onStoppedEarly();
   }
 
   /**
    * Creates a runner for one pause.
    *
-   * @param newBackupFile creates the file for the backup of the cluster that is taken just before
-   *     the restore
+   * @param backupFileCreator creates the file for the backup of the cluster that is taken just
+   *     before the restore
    */
   public PauseRunner(
-      ClusterConnection connection, PausePlan plan, Task<Path> newBackupFile, Listener listener) {
+      ClusterConnection connection,
+      PausePlan plan,
+      Task<Path> backupFileCreator,
+      Listener listener) {
     this.connection = connection;
     this.plan = plan;
-    this.newBackupFile = newBackupFile;
+    this.backupFileCreator = backupFileCreator;
     this.listener = listener;
   }
 
   @Override
   public RunResult write(Runnable onMayHaveChanged) throws IOException, InterruptedException {
-    try (StagedFile reencrypted = StagedFile.createIn(connection.temporaryDirectory())) {
-      plan.merge().reencryptInto(reencrypted);
+    try (StagedFile reencryptedFile = StagedFile.createIn(connection.temporaryDirectory())) {
+      plan.merge().reencryptIfNeeded(reencryptedFile);
       return pauseAndCheck(onMayHaveChanged);
     }
   }
@@ -90,21 +93,21 @@ public final class PauseRunner implements PauseWriter {
     VaultSession cluster = connection.logIn();
     requireAsPlanned(cluster);
     PausedRestore restore =
-        new PausedRestore(cluster, plan, listener.duringRestore(), PollingClock.REAL_TIME);
-    ItemReadBack readBack = ItemReadBack.begin(cluster, plan.expectedItems());
-    Path backup = newBackupFile.run();
+        new PausedRestore(cluster, plan, listener.restoreListener(), PollingClock.REAL_TIME);
+    ItemReadBack readBack = ItemReadBack.readBeforePause(cluster, plan.expectedItems());
+    Path backup = backupFileCreator.run();
     PauseResult result =
         restore.run(
             new PausedRestore.Options(
                 System.getProperty("user.name", ""), backup, connection.temporaryDirectory()));
-    listener.onEnded(result);
+    listener.onRestoreEnded(result);
     boolean mayHaveChanged = result.effect() != RestoreEffect.UNCHANGED;
     if (mayHaveChanged) {
       onMayHaveChanged.run();
-      listener.keptBackup(backup, result);
+      listener.onBackupKept(backup, result);
     } else {
       Files.delete(backup);
-      listener.deletedBackup();
+      listener.onBackupDeleted();
     }
     try {
       result.requireSuccess();
@@ -114,7 +117,7 @@ public final class PauseRunner implements PauseWriter {
       return resultOf(check, result);
     } catch (IOException | InterruptedException | RuntimeException failure) {
       if (mayHaveChanged) {
-        listener.stoppedEarly();
+        listener.onStoppedEarly();
       }
       throw failure;
     }
@@ -130,30 +133,31 @@ public final class PauseRunner implements PauseWriter {
     }
     try (StagedFile file = StagedFile.createIn(connection.temporaryDirectory())) {
       UnpackedArchive content = connection.takeSnapshot(cluster, file);
-      SealedSnapshot sealed = new SealedSnapshot(() -> content.open(_ -> {}, () -> {}));
-      try (OpenSnapshot current = sealed.unsealWith(plan.cluster().snapshot())) {
-        plan.merge().requireApplicableTo(current);
+      SealedSnapshot sealedSnapshot =
+          new SealedSnapshot(() -> content.startPass(_ -> {}, () -> {}));
+      try (OpenSnapshot freshSnapshot = sealedSnapshot.unsealWith(plan.cluster().snapshot())) {
+        plan.merge().requireApplicableTo(freshSnapshot);
       }
     }
   }
 
   private static RunResult resultOf(PauseCheck check, PauseResult result) {
-    List<Skip> broken = new ArrayList<>();
+    List<Skip> brokenItems = new ArrayList<>();
     for (Map.Entry<String, List<String>> problem : check.problems().entrySet()) {
       FullPath path = new FullPath(problem.getKey());
       for (String error : problem.getValue()) {
         Note reason = ItemProblem.ERROR.note(Printable.escapeLine(error));
-        broken.add(new Skip(path, Skip.Category.NEEDS_REPAIR, reason));
+        brokenItems.add(new Skip(path, Skip.Category.NEEDS_REPAIR, reason));
       }
     }
     List<Note> notices = new ArrayList<>();
     if (result.hasLostWrites()) {
       notices.add(PlanNotice.LOST_WRITES.note());
     }
-    if (result.pause().mayBePaused()
-        || check.standbys().stream().anyMatch(Standbys.StandbyProblem::responds)) {
+    if (result.pauseState().mayBePaused()
+        || check.standbyProblems().stream().anyMatch(StandbyCheck.StandbyProblem::isResponding)) {
       notices.add(PlanNotice.CLUSTER_NEEDS_ATTENTION.note());
     }
-    return RunResult.of(List.of(), broken, notices);
+    return RunResult.of(List.of(), brokenItems, notices);
   }
 }

@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.cluster.WriteCounters;
  * rotations. All times use the server's clock.
  *
  * @param downloadTime how long the cluster needed to send its snapshot during planning
- * @param quotas the number of rate limit quotas that the cluster has before the pause
+ * @param quotaCount the number of rate limit quotas that the cluster has before the pause
  * @param countersProblem why the request counters of {@code sys/metrics} are unusable, or empty if
  *     they work or weren't tested. They are tested only if leases may expire during the pause
  * @param mayLoseWrites whether the last attempt restores the snapshot even if that loses clients'
@@ -29,7 +29,7 @@ public record PauseSchedule(
     Instant plannedAt,
     Duration downloadTime,
     NetworkSpeed network,
-    int quotas,
+    int quotaCount,
     Expiries expiries,
     List<Rotation> rotations,
     Optional<WriteCounters.UnusableReason> countersProblem,
@@ -37,7 +37,7 @@ public record PauseSchedule(
   private static final Duration LEAD_MARGIN = Duration.ofSeconds(1);
 
   /** The estimated time that the server needs to check and lower one rate limit quota. */
-  private static final Duration QUOTA_TIME = Duration.ofMillis(50);
+  private static final Duration TIME_PER_QUOTA = Duration.ofMillis(50);
 
   /**
    * The estimated number of round trips to begin a pause: from the last check of the rate limit
@@ -53,7 +53,7 @@ public record PauseSchedule(
    */
   private static final int REQUESTS_PER_STAGE = 20;
 
-  private static final int ATTEMPTS = 3;
+  private static final int MAX_ATTEMPTS = 3;
 
   /** The minimum time for a restore, which even a node with little data needs. */
   private static final Duration RELOAD_TIME = Duration.ofSeconds(5);
@@ -75,41 +75,48 @@ public record PauseSchedule(
   private static final Duration MAX_POSTPONEMENT = Duration.ofMinutes(2);
 
   static PauseSchedule of(
-      CurrentCluster cluster, VaultSession active, NetworkSpeed network, PollingClock polling)
+      CurrentCluster cluster,
+      VaultSession pinnedSession,
+      NetworkSpeed network,
+      PollingClock polling)
       throws IOException, InterruptedException {
     Expiries expiries = Expiries.of(cluster.snapshot());
     List<Rotation> rotations = Rotation.findAll(cluster.snapshot(), cluster.mounts());
-    PollingClock serverTime = ServerClock.estimate(active, polling);
-    Instant now = serverTime.clock().instant();
-    Duration download = cluster.downloadTime();
-    int quotas = cluster.rateLimits().limits().size();
-    PauseSchedule unchecked =
+    PollingClock serverClock = ServerClock.estimate(pinnedSession, polling);
+    Instant now = serverClock.clock().instant();
+    Duration downloadTime = cluster.downloadTime();
+    int quotaCount = cluster.rateLimits().quotasByPath().size();
+    PauseSchedule provisionalSchedule =
         new PauseSchedule(
-            now, download, network, quotas, expiries, rotations, Optional.empty(), false);
-    if (!unchecked.expectsExpiries()) {
-      return unchecked;
+            now, downloadTime, network, quotaCount, expiries, rotations, Optional.empty(), false);
+    if (!provisionalSchedule.expectsExpiries()) {
+      return provisionalSchedule;
     }
     Optional<WriteCounters.UnusableReason> problem =
-        WriteCounters.findUnusableReason(active, serverTime);
-    return new PauseSchedule(now, download, network, quotas, expiries, rotations, problem, false);
+        WriteCounters.findUnusableReason(pinnedSession, serverClock);
+    return new PauseSchedule(
+        now, downloadTime, network, quotaCount, expiries, rotations, problem, false);
   }
 
-  PauseSchedule allowingLostWrites() {
+  PauseSchedule withLostWritesAllowed() {
     return new PauseSchedule(
-        plannedAt, downloadTime, network, quotas, expiries, rotations, countersProblem, true);
+        plannedAt, downloadTime, network, quotaCount, expiries, rotations, countersProblem, true);
   }
 
   /** Returns whether a token or lease may expire during the pause. */
   public boolean expectsExpiries() {
-    return expiries.hasAny(plannedAt, plannedAt.plus(PLAN_REVIEW_TIME).plus(quietTime()));
+    return expiries.hasAnyBetween(plannedAt, plannedAt.plus(PLAN_REVIEW_TIME).plus(quietTime()));
   }
 
   /**
    * Returns the paths of the static roles whose next rotation time can't be read from the snapshot.
    * The metrics counters might not show their rotations either.
    */
-  public List<String> unknownRotations() {
-    return rotations.stream().filter(each -> each.due().isEmpty()).map(Rotation::path).toList();
+  public List<String> pathsWithUnknownRotation() {
+    return rotations.stream()
+        .filter(each -> each.scheduledAt().isEmpty())
+        .map(Rotation::path)
+        .toList();
   }
 
   /**
@@ -117,7 +124,7 @@ public record PauseSchedule(
    * other writes.
    */
   public boolean canUseCounters() {
-    return countersProblem.isEmpty() && unknownRotations().isEmpty();
+    return countersProblem.isEmpty() && pathsWithUnknownRotation().isEmpty();
   }
 
   /**
@@ -127,17 +134,17 @@ public record PauseSchedule(
   public boolean wouldAbortEveryAttempt() {
     return expectsExpiries()
         && !canUseCounters()
-        && gap(expiries.busyTimes(), quietTime(), plannedAt).isEmpty();
+        && findGapStart(expiries.busyTimes(), quietTime(), plannedAt).isEmpty();
   }
 
   /** Returns whether static roles rotate so often that no pause fits between them. */
   public boolean cannotAvoidRotation() {
-    Instant confirmed = plannedAt.plus(PLAN_REVIEW_TIME);
-    return gap(rotationTimes(confirmed), timeWithoutRotation(), confirmed).isEmpty();
+    Instant confirmedAt = plannedAt.plus(PLAN_REVIEW_TIME);
+    return findGapStart(rotationTimes(confirmedAt), rotationFreeTime(), confirmedAt).isEmpty();
   }
 
-  public int attempts() {
-    return wouldAbortEveryAttempt() ? 1 : ATTEMPTS;
+  public int maxAttempts() {
+    return wouldAbortEveryAttempt() ? 1 : MAX_ATTEMPTS;
   }
 
   /**
@@ -146,8 +153,9 @@ public record PauseSchedule(
    * in case the cluster writes for a reason that the snapshot didn't show.
    */
   boolean usesCounters(int attempt, Instant start) {
-    boolean expectsExpiry = expectsExpiries() || expiries.hasAny(start, start.plus(quietTime()));
-    return canUseCounters() && (expectsExpiry || attempt == attempts());
+    boolean expectsExpiry =
+        expectsExpiries() || expiries.hasAnyBetween(start, start.plus(quietTime()));
+    return canUseCounters() && (expectsExpiry || attempt == maxAttempts());
   }
 
   /**
@@ -155,30 +163,32 @@ public record PauseSchedule(
    * metrics counters are unusable, preferably no lease expiry either. It returns {@code now} if
    * there is no such time soon.
    */
-  Instant start(Instant now) {
-    Optional<Instant> withoutRotation = gap(rotationTimes(now), timeWithoutRotation(), now);
+  Instant earliestStart(Instant now) {
+    Optional<Instant> rotationFreeStart = findGapStart(rotationTimes(now), rotationFreeTime(), now);
     if (canUseCounters()) {
-      return withoutRotation.orElse(now);
+      return rotationFreeStart.orElse(now);
     }
-    return gap(Stream.concat(rotationTimes(now), expiries.busyTimes()), quietTime(), now)
-        .or(() -> withoutRotation)
+    return findGapStart(Stream.concat(rotationTimes(now), expiries.busyTimes()), quietTime(), now)
+        .or(() -> rotationFreeStart)
         .orElse(now);
   }
 
   /** Estimates how long the clients will get errors if the first attempt succeeds. */
-  public Duration expectedLength() {
+  public Duration expectedDowntime() {
     Duration length =
-        RELOAD_TIME.plus(transferTime()).plus(network.roundTrips(REQUESTS_PER_STAGE + 2 * quotas));
+        RELOAD_TIME
+            .plus(transferTime())
+            .plus(network.timeForRoundTrips(REQUESTS_PER_STAGE + 2 * quotaCount));
     return expectsExpiries() && canUseCounters()
-        ? length.plus(leadTime()).plus(countingTime())
-        : length.plus(network.roundTrips(quotas));
+        ? length.plus(leadTime()).plus(metricsWaitTime())
+        : length.plus(network.timeForRoundTrips(quotaCount));
   }
 
   /**
    * Returns how long the first attempt may hold back the last bytes of the snapshot upload, while
    * it waits for the current metrics interval to end.
    */
-  Duration countingTime() {
+  Duration metricsWaitTime() {
     return expectsExpiries() && canUseCounters() ? MetricsInterval.LENGTH : Duration.ZERO;
   }
 
@@ -189,17 +199,19 @@ public record PauseSchedule(
    */
   Duration leadTime() {
     return LEAD_MARGIN
-        .plus(QUOTA_TIME.multipliedBy(quotas + ClientPause.MAX_UNPAUSE_QUOTAS))
-        .plus(network.roundTrips(REQUESTS_TO_BEGIN + REQUESTS_TO_BEGIN_PER_QUOTA * quotas));
+        .plus(TIME_PER_QUOTA.multipliedBy(quotaCount + ClientPause.MAX_UNPAUSE_QUOTAS))
+        .plus(
+            network.timeForRoundTrips(
+                REQUESTS_TO_BEGIN + REQUESTS_TO_BEGIN_PER_QUOTA * quotaCount));
   }
 
   /**
    * Estimates the downtime if all attempts are needed. Each retry that uses the metrics counters
    * waits for two metrics intervals to end.
    */
-  public Duration longestLength() {
-    Duration length = expectedLength();
-    for (int attempt = 2; attempt <= attempts(); attempt++) {
+  public Duration longestDowntime() {
+    Duration length = expectedDowntime();
+    for (int attempt = 2; attempt <= maxAttempts(); attempt++) {
       length = length.plus(transferTime());
       if (usesCounters(attempt, plannedAt)) {
         length = length.plus(MetricsInterval.LENGTH.multipliedBy(2));
@@ -216,7 +228,7 @@ public record PauseSchedule(
     return downloadTime
         .multipliedBy(DOWNLOADS_PER_PAUSE)
         .plus(network.uploadTime().orElse(Duration.ZERO))
-        .plus(network.roundTrips(REQUESTS_PER_STAGE + quotas));
+        .plus(network.timeForRoundTrips(REQUESTS_PER_STAGE + quotaCount));
   }
 
   /**
@@ -231,18 +243,20 @@ public record PauseSchedule(
    * Returns the length of the period that must be free of password rotations. Using the metrics
    * counters adds up to two metrics intervals.
    */
-  private Duration timeWithoutRotation() {
+  private Duration rotationFreeTime() {
     return expectsExpiries() && canUseCounters()
         ? quietTime().plus(MetricsInterval.LENGTH.multipliedBy(2))
         : quietTime();
   }
 
   private Stream<BusyTime> rotationTimes(Instant now) {
-    Instant end = now.plus(MAX_POSTPONEMENT).plus(timeWithoutRotation().multipliedBy(2));
+    Instant end = now.plus(MAX_POSTPONEMENT).plus(rotationFreeTime().multipliedBy(2));
     return rotations.stream().flatMap(rotation -> rotation.busyTimesUntil(end));
   }
 
-  private static Optional<Instant> gap(Stream<BusyTime> busyTimes, Duration length, Instant now) {
-    return BusyTime.firstGap(busyTimes, length, now, now.plus(MAX_POSTPONEMENT).plus(length));
+  private static Optional<Instant> findGapStart(
+      Stream<BusyTime> busyTimes, Duration length, Instant now) {
+    return BusyTime.startOfFirstGap(
+        busyTimes, length, now, now.plus(MAX_POSTPONEMENT).plus(length));
   }
 }

@@ -59,37 +59,37 @@ public final class PausedRestore {
    * The longest that a node is expected to take to begin a restore, and stop serving clients, after
    * it has received the whole snapshot.
    */
-  private static final Duration RESTORE_START = Duration.ofSeconds(5);
+  private static final Duration MAX_RESTORE_START_DELAY = Duration.ofSeconds(5);
 
   /**
    * The number of connections to open to the active node in advance. The upload, the check for late
    * writes and the polling of {@code sys/metrics} run at the same time.
    */
-  private static final int CONNECTIONS = 3;
+  private static final int PREOPENED_CONNECTIONS = 3;
 
   /** Extra disk space for the data written since planning, and for the recovered data. */
   private static final long SPARE_BYTES = 32L << 20;
 
-  private static final Duration DOWNLOAD_LIMIT = Duration.ofHours(1);
+  private static final Duration DOWNLOAD_TIMEOUT = Duration.ofHours(1);
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration RECONNECT_LIMIT = Duration.ofMinutes(5);
+  private static final Duration END_PAUSE_TIMEOUT = Duration.ofMinutes(5);
 
   /**
    * How long to keep trying to end the pause after Ctrl-C. The process exits 25 s after the signal,
    * and must report by then whether clients are still paused.
    */
-  private static final Duration INTERRUPTED_LIMIT = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT_AFTER_INTERRUPT = Duration.ofSeconds(10);
 
   /**
    * A session whose requests can reach any node, for example through a load balancer. It is used to
    * end the pause, which must work after a leader election. The pause's other requests need a
    * session that is pinned to the active node.
    */
-  private final VaultSession anyNode;
+  private final VaultSession anyNodeSession;
 
   private final PausePlan plan;
   private final PauseListener listener;
-  private final PollingClock time;
+  private final PollingClock localClock;
   private RestoreEffect effect = RestoreEffect.UNCHANGED;
 
   /**
@@ -110,10 +110,10 @@ public final class PausedRestore {
 
   public PausedRestore(
       VaultSession cluster, PausePlan plan, PauseListener listener, PollingClock polling) {
-    this.anyNode = cluster;
+    this.anyNodeSession = cluster;
     this.plan = plan;
     this.listener = listener;
-    this.time = polling;
+    this.localClock = polling;
   }
 
   /**
@@ -121,13 +121,13 @@ public final class PausedRestore {
    * is always ended, unless no node can be reached.
    */
   public PauseResult run(Options options) {
-    PollingClock serverTime;
+    PollingClock serverClock;
     String tokenName;
     AutopilotTickGuard guard;
     VaultSession pinnedSession;
     try {
       requireSpace(options);
-      tokenName = ClientPause.requireCapableToken(anyNode, plan.cluster().rateLimits());
+      tokenName = ClientPause.requireCapableToken(anyNodeSession, plan.cluster().rateLimits());
       pinnedSession = pinToActiveNode();
       guard =
           AutopilotTickGuard.observe(
@@ -135,26 +135,26 @@ public final class PausedRestore {
               plan.target(),
               plan.schedule().network(),
               listener::onDeadlockGuardUnavailable,
-              time);
-      serverTime = awaitStart(pinnedSession);
+              localClock);
+      serverClock = awaitStart(pinnedSession);
     } catch (IOException | InterruptedException failure) {
       return new PauseResult(
           effect, Optional.of(failure), PauseState.NONE, Duration.ZERO, Activity.NONE);
     }
-    Instant since = time.clock().instant();
+    Instant pausedAt = localClock.clock().instant();
     ClientPause pause =
         ClientPause.of(
             plan.cluster().rateLimits(),
             "%s (token '%s')".formatted(options.user(), tokenName),
-            since);
+            pausedAt);
     Runnable reportProgress =
-        () -> listener.onPausedFor(Duration.between(since, time.clock().instant()));
+        () -> listener.onPausedFor(Duration.between(pausedAt, localClock.clock().instant()));
     PollingClock polling =
         new PollingClock(
-            serverTime.clock(),
+            serverClock.clock(),
             duration -> {
               reportProgress.run();
-              time.sleeper().sleep(duration);
+              localClock.sleeper().sleep(duration);
             });
     Optional<Exception> failure = Optional.empty();
     try {
@@ -173,12 +173,12 @@ public final class PausedRestore {
           reportProgress);
     } catch (ClosedByInterruptException | InterruptedIOException interrupted) {
       failure = Optional.of(new InterruptedException());
-    } catch (IOException | InterruptedException | RuntimeException first) {
-      failure = Optional.of(first);
+    } catch (IOException | InterruptedException | RuntimeException restoreFailure) {
+      failure = Optional.of(restoreFailure);
     }
-    PauseState end = endPause(pause, failure, polling);
-    Duration length = Duration.between(since, time.clock().instant());
-    return new PauseResult(effect, failure, end, length, activity);
+    PauseState pauseState = endPause(pause, failure, polling);
+    Duration length = Duration.between(pausedAt, localClock.clock().instant());
+    return new PauseResult(effect, failure, pauseState, length, activity);
   }
 
   /**
@@ -203,11 +203,12 @@ public final class PausedRestore {
 
   private static void requireSpace(Path directory, long bytes, String remedy)
       throws ExplainedException {
-    long free = directory.toFile().getUsableSpace();
-    if (free < bytes + SPARE_BYTES) {
+    long freeBytes = directory.toFile().getUsableSpace();
+    if (freeBytes < bytes + SPARE_BYTES) {
       throw new ExplainedException(
           "This recovery needs %s of disk space in %s, but only %s are free. %s."
-              .formatted(Amounts.size(bytes + SPARE_BYTES), directory, Amounts.size(free), remedy));
+              .formatted(
+                  Amounts.size(bytes + SPARE_BYTES), directory, Amounts.size(freeBytes), remedy));
     }
   }
 
@@ -216,15 +217,15 @@ public final class PausedRestore {
    * This runs before the pause, so that finding that node adds no downtime.
    */
   private VaultSession pinToActiveNode() throws IOException, InterruptedException {
-    if (plan.target().standbys().isEmpty()) {
-      return anyNode;
+    if (plan.target().standbyAddresses().isEmpty()) {
+      return anyNodeSession;
     }
     // The result isn't needed. This call teaches the client which node addresses time out, so that
     // it tries them last when it looks for the active node after the restore.
-    anyNode.vault().findActiveNode(plan.target().addresses());
-    VaultSession pinned = ActiveNodeRoute.pinForPause(anyNode, plan.target());
-    SessionPinning.openConnections(pinned, CONNECTIONS);
-    return pinned;
+    anyNodeSession.vault().findActiveNode(plan.target().addresses());
+    VaultSession pinnedSession = ActiveNodeRoute.pinForPause(anyNodeSession, plan.target());
+    SessionPinning.openConnections(pinnedSession, PREOPENED_CONNECTIONS);
+    return pinnedSession;
   }
 
   /**
@@ -233,38 +234,41 @@ public final class PausedRestore {
    */
   private PollingClock awaitStart(VaultSession pinnedSession)
       throws IOException, InterruptedException {
-    checkCluster(pinnedSession);
-    PollingClock serverTime = ServerClock.estimate(pinnedSession, time);
-    Instant now = serverTime.clock().instant();
-    Instant start = plan.schedule().start(now);
+    recheckCluster(pinnedSession);
+    PollingClock serverClock = ServerClock.estimate(pinnedSession, localClock);
+    Instant now = serverClock.clock().instant();
+    Instant start = plan.schedule().earliestStart(now);
     if (start.isAfter(now)) {
       listener.onPostponed(Duration.between(now, start));
-      time.sleeper().sleep(Duration.between(now, start));
-      checkCluster(pinnedSession);
+      localClock.sleeper().sleep(Duration.between(now, start));
+      recheckCluster(pinnedSession);
     }
     if (plan.schedule().usesCounters(1, start)) {
       // Requests can only be counted from the start of a metrics interval. Wait until just before
       // the next one now, while clients aren't blocked yet.
-      serverTime = ServerClock.measure(pinnedSession, time);
-      Duration lead = plan.schedule().leadTime();
-      time.sleeper().sleep(MetricsInterval.untilNext(serverTime.clock().instant().plus(lead)));
-      requirePlannedLimits(pinnedSession);
+      serverClock = ServerClock.measure(pinnedSession, localClock);
+      Duration leadTime = plan.schedule().leadTime();
+      localClock
+          .sleeper()
+          .sleep(
+              MetricsInterval.timeUntilNextInterval(serverClock.clock().instant().plus(leadTime)));
+      requirePlannedQuotas(pinnedSession);
     }
-    return serverTime;
+    return serverClock;
   }
 
   /** Repeats the checks of the cluster, which may have changed while the user reviewed the plan. */
-  private void checkCluster(VaultSession pinnedSession) throws IOException, InterruptedException {
+  private void recheckCluster(VaultSession pinnedSession) throws IOException, InterruptedException {
     // Wait for in-flight requests before the pause too, so that a request that never ends is found
     // without any downtime.
-    new InFlightRequests(pinnedSession, time).awaitEnd(listener::onWaitingForRequests);
-    requirePlannedLimits(pinnedSession);
+    new InFlightRequests(pinnedSession, localClock).awaitCompletion(listener::onWaitingForRequests);
+    requirePlannedQuotas(pinnedSession);
     ClientPause.requireCapableToken(pinnedSession, plan.cluster().rateLimits());
   }
 
-  private void requirePlannedLimits(VaultSession pinnedSession)
+  private void requirePlannedQuotas(VaultSession pinnedSession)
       throws IOException, InterruptedException {
-    ClientPause.requireNone(DataApi.of(pinnedSession, ""));
+    ClientPause.requireNotPaused(DataApi.of(pinnedSession, ""));
     if (!RateLimits.read(DataApi.of(pinnedSession, "")).equals(plan.cluster().rateLimits())) {
       throw new ExplainedException(
           "Vault's rate limits have changed since the plan was made. Run the command again.");
@@ -276,39 +280,40 @@ public final class PausedRestore {
       ClientPause pause,
       AutopilotTickGuard guard,
       Options options,
-      PollingClock serverTime,
+      PollingClock serverClock,
       Runnable reportProgress)
       throws IOException, InterruptedException {
     PauseSchedule schedule = plan.schedule();
-    for (int attempt = 1; attempt <= schedule.attempts(); attempt++) {
+    for (int attempt = 1; attempt <= schedule.maxAttempts(); attempt++) {
       if (attempt > 1) {
         listener.onStage(RestoreStage.REPEATING);
       }
-      new InFlightRequests(cluster, serverTime).awaitEnd(listener::onWaitingForRequests);
-      boolean despiteWrites = schedule.mayLoseWrites() && attempt == schedule.attempts();
+      new InFlightRequests(cluster, serverClock).awaitCompletion(listener::onWaitingForRequests);
+      boolean mayLoseWrites = schedule.mayLoseWrites() && attempt == schedule.maxAttempts();
       // Each attempt needs a new Restore, with a new cubbyhole marker. A restore is detected by its
       // marker disappearing, and this attempt's snapshot contains the previous attempt's marker.
       Restore restore =
-          new Restore(cluster, plan.target(), schedule.network(), listener::onStage, serverTime);
-      try (StagedFile merged = StagedFile.createIn(options.temporaryDirectory());
+          new Restore(cluster, plan.target(), schedule.network(), listener::onStage, serverClock);
+      try (StagedFile mergedFile = StagedFile.createIn(options.temporaryDirectory());
           LateWriteCheck lateWrites =
               new LateWriteCheck(
-                  cluster, serverTime, guard, schedule.network(), plan.cluster().mounts().all())) {
-        if (schedule.usesCounters(attempt, serverTime.clock().instant())) {
+                  cluster, serverClock, guard, schedule.network(), plan.cluster().mounts().all())) {
+        if (schedule.usesCounters(attempt, serverClock.clock().instant())) {
           lateWrites.startCounting();
         }
-        LateWriteCheck.Baseline snapshot = takeSnapshot(cluster, options, merged, reportProgress);
+        LateWriteCheck.Baseline baseline =
+            writeBackupAndMerged(cluster, options, mergedFile, reportProgress);
         pause.requireIntact(DataApi.of(cluster, "").withTimeout(RESPONSE_TIMEOUT));
-        IoRunnable lateWriteCheck =
-            () -> requireQuiet(lateWrites.readActivitySince(snapshot), despiteWrites);
+        IoRunnable beforeLastBytes =
+            () -> recordAndRequireQuiet(lateWrites.readActivitySince(baseline), mayLoseWrites);
         restore.apply(
-            () -> new ProgressInputStream(merged.open(), _ -> reportProgress.run()),
-            merged.sizeBytes(),
+            () -> new ProgressInputStream(mergedFile.open(), _ -> reportProgress.run()),
+            mergedFile.sizeBytes(),
             false,
-            lateWriteCheck);
+            beforeLastBytes);
         restore.requireActiveNodeIfSelfSealed();
         return;
-      } catch (NotQuietException refused) {
+      } catch (NotQuietException cause) {
         listener.onAttemptAborted(activity);
       } finally {
         effect = restore.effect();
@@ -322,45 +327,50 @@ public final class PausedRestore {
    * Takes a snapshot of the paused cluster, and writes two files from it: the backup, and the
    * snapshot with the recovered data merged in. Returns the baseline for the check for late writes.
    */
-  private LateWriteCheck.Baseline takeSnapshot(
-      VaultSession cluster, Options options, StagedFile merged, Runnable reportProgress)
+  private LateWriteCheck.Baseline writeBackupAndMerged(
+      VaultSession cluster, Options options, StagedFile mergedFile, Runnable reportProgress)
       throws IOException, InterruptedException {
-    try (StagedFile fresh = StagedFile.createIn(options.temporaryDirectory())) {
+    try (StagedFile freshFile = StagedFile.createIn(options.temporaryDirectory())) {
       UnpackedArchive content =
-          new SnapshotApi(cluster.withTimeout(DOWNLOAD_LIMIT))
-              .download(_ -> reportProgress.run(), archive -> new UnpackedArchive(archive, fresh));
-      SealedSnapshot sealed =
-          new SealedSnapshot(() -> content.open(_ -> reportProgress.run(), () -> {}));
-      try (OpenSnapshot paused = sealed.unsealWith(plan.cluster().snapshot())) {
+          new SnapshotApi(cluster.withTimeout(DOWNLOAD_TIMEOUT))
+              .download(
+                  _ -> reportProgress.run(), archive -> new UnpackedArchive(archive, freshFile));
+      SealedSnapshot sealedSnapshot =
+          new SealedSnapshot(() -> content.startPass(_ -> reportProgress.run(), () -> {}));
+      try (OpenSnapshot freshSnapshot = sealedSnapshot.unsealWith(plan.cluster().snapshot())) {
         // Write both files in parallel, because clients are blocked meanwhile.
         ParallelCalls.run(calls -> {
-          calls.add(() -> writeBackup(paused, options.backup()));
-          calls.add(
-              () -> plan.merge().writeMerged(paused, merged, new PackedArchive(merged::open)));
+          calls.add(() -> writeBackup(freshSnapshot, options.backup()));
+          calls.add(() ->
+              plan.merge()
+                  .writeMerged(freshSnapshot, mergedFile, new PackedArchive(mergedFile::open)));
         });
         return new LateWriteCheck.Baseline(
-            content.raftIndex(), Rotation.findAll(paused, plan.cluster().mounts()));
+            content.raftIndex(), Rotation.findAll(freshSnapshot, plan.cluster().mounts()));
       }
     }
   }
 
-  private void writeBackup(OpenSnapshot paused, Path backup) throws IOException {
+  private void writeBackup(OpenSnapshot freshSnapshot, Path backup) throws IOException {
     try (FileChannel file = FileChannel.open(backup, StandardOpenOption.WRITE)) {
-      plan.merge().writeBackup(paused, Channels.newOutputStream(file.truncate(0)));
+      plan.merge().writeBackup(freshSnapshot, Channels.newOutputStream(file.truncate(0)));
       DiskSync.syncFile(backup);
-    } catch (ClosedByInterruptException | ExplainedException | FileSystemException known) {
-      throw known;
-    } catch (IOException refused) {
+    } catch (ClosedByInterruptException
+        | ExplainedException
+        | FileSystemException explainedFailure) {
+      throw explainedFailure;
+    } catch (IOException cause) {
       throw new ExplainedException(
           "The backup file %s can't be written: %s. Run the command in another directory."
-              .formatted(backup, Failures.message(refused)),
-          refused);
+              .formatted(backup, Failures.message(cause)),
+          cause);
     }
   }
 
-  private void requireQuiet(Activity seen, boolean despiteWrites) throws NotQuietException {
-    activity = seen;
-    if (!activity.isQuiet() && !despiteWrites) {
+  private void recordAndRequireQuiet(Activity observedActivity, boolean mayLoseWrites)
+      throws NotQuietException {
+    activity = observedActivity;
+    if (!activity.isQuiet() && !mayLoseWrites) {
       throw new NotQuietException();
     }
   }
@@ -371,46 +381,55 @@ public final class PausedRestore {
     boolean interrupted =
         Thread.interrupted() || failure.filter(InterruptedException.class::isInstance).isPresent();
     listener.onStage(interrupted ? RestoreStage.ENDING_PAUSE_FIRST : RestoreStage.ENDING_PAUSE);
-    Instant limit = time.clock().instant().plus(interrupted ? INTERRUPTED_LIMIT : RECONNECT_LIMIT);
+    Instant deadline =
+        localClock
+            .clock()
+            .instant()
+            .plus(interrupted ? TIMEOUT_AFTER_INTERRUPT : END_PAUSE_TIMEOUT);
     // If the node may have received the snapshot without applying it yet, wait first. The snapshot
     // contains the pause's quota configuration, so a restore that begins later would undo ending
     // the pause.
-    Duration wait =
+    Duration delay =
         effect == RestoreEffect.UNCHANGED || effect == RestoreEffect.APPLIED
             ? Duration.ZERO
-            : RESTORE_START;
-    boolean reported = false;
+            : MAX_RESTORE_START_DELAY;
+    boolean hasReportedFailure = false;
     boolean wasDenied = false;
     PauseState state = PauseState.UNKNOWN;
-    while (time.clock().instant().isBefore(limit)) {
+    while (localClock.clock().instant().isBefore(deadline)) {
       try {
-        polling.sleeper().sleep(wait);
+        polling.sleeper().sleep(delay);
         // Wait and retry if a request is rate limited. The pause exempts these requests, but the
         // restore brings back the cluster's own quotas.
-        VaultSession limited = anyNode.withRateLimitWait(RateLimitWait.upTo(RESPONSE_TIMEOUT));
-        ActiveNode active =
-            limited.withTimeout(RESTORE_START).vault().findActiveNode(plan.target().addresses());
+        VaultSession quotaAwareSession =
+            anyNodeSession.withRateLimitWait(RateLimitWait.upTo(RESPONSE_TIMEOUT));
+        ActiveNode activeNode =
+            quotaAwareSession
+                .withTimeout(MAX_RESTORE_START_DELAY)
+                .vault()
+                .findActiveNode(plan.target().addresses());
         List<VaultException> denials = new ArrayList<>();
         state =
             pause.end(
-                DataApi.of(limited.withActiveNode(active), "").withTimeout(RESPONSE_TIMEOUT),
+                DataApi.of(quotaAwareSession.withActiveNode(activeNode), "")
+                    .withTimeout(RESPONSE_TIMEOUT),
                 denials::add);
         if (denials.isEmpty()) {
           return state;
         }
         throw denials.getFirst();
-      } catch (InterruptedException again) {
+      } catch (InterruptedException interruption) {
         listener.onStage(RestoreStage.ENDING_PAUSE_FIRST);
-        limit = time.clock().instant().plus(INTERRUPTED_LIMIT);
+        deadline = localClock.clock().instant().plus(TIMEOUT_AFTER_INTERRUPT);
       } catch (IOException reason) {
         // A 403 needs an administrator, so report it even after another failure.
         boolean isDenied = reason instanceof VaultException.PermissionDenied;
-        if (!reported || (isDenied && !wasDenied)) {
-          listener.onCannotEndYet(reported ? Optional.empty() : failure, reason);
+        if (!hasReportedFailure || (isDenied && !wasDenied)) {
+          listener.onCannotEndPauseYet(hasReportedFailure ? Optional.empty() : failure, reason);
         }
-        reported = true;
+        hasReportedFailure = true;
         wasDenied |= isDenied;
-        wait = Duration.ofSeconds(1);
+        delay = Duration.ofSeconds(1);
       }
     }
     return state;

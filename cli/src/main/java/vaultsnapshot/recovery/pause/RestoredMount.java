@@ -26,13 +26,13 @@ public final class RestoredMount {
    * start with that mount.
    */
   public static Optional<Note> findMissingPlugin(PluginCatalog plugins, Mount mount) {
-    if (!plugins.isKnown()) {
+    if (!plugins.isReadable()) {
       return Optional.of(ItemProblem.PLUGINS_UNREADABLE.note());
     }
     if (mount.needsNoCatalogEntry() || plugins.has(Plugin.of(mount))) {
       return Optional.empty();
     }
-    return Optional.of(ItemProblem.PLUGIN_MISSING.note(Plugin.of(mount).title()));
+    return Optional.of(ItemProblem.PLUGIN_MISSING.note(Plugin.of(mount).displayName()));
   }
 
   /**
@@ -44,7 +44,7 @@ public final class RestoredMount {
     List<String> problems = new ArrayList<>(loadOnStandbysAndCheck(api, mount));
     try {
       if (problems.isEmpty() && mount.type().equals("database")) {
-        problems.addAll(testConnection(api, mount.path()));
+        problems.addAll(testAllConnections(api, mount.path()));
       }
       // Rotate all static roles, because their passwords may have changed between the snapshot and
       // the mount's deletion.
@@ -56,12 +56,12 @@ public final class RestoredMount {
         }
       }
       if (StalePasswords.hasLibraries(mount)) {
-        for (String library : listRecursively(api, mount.path() + StalePasswords.LIBRARIES)) {
+        for (String library : listRecursively(api, mount.path() + StalePasswords.LIBRARY_PREFIX)) {
           LibraryCheckIn.run(api, mount.path(), library).ifPresent(problems::add);
         }
       }
     } catch (VaultException failure) {
-      problems.add(uncheckedMessage(mount, failure));
+      problems.add(checkFailedMessage(mount, failure));
     }
     return problems;
   }
@@ -85,21 +85,21 @@ public final class RestoredMount {
     try {
       // OpenBao standbys notice a mount only when its mount table entry is written, so tune it
       // without changing anything.
-      JsonObject unchanged = Json.of("description", mount.tableEntry().get("description"));
-      api.write("sys/mounts/" + mount.path() + "tune", unchanged);
-      Optional<String> error = MountCheck.findError(api, mount.path());
+      JsonObject noOpBody = Json.of("description", mount.tableEntry().get("description"));
+      api.write("sys/mounts/" + mount.path() + "tune", noOpBody);
+      Optional<String> error = MountCheck.probeForError(api, mount.path());
       if (error.isPresent()) {
         return List.of(
             "%s doesn't respond, although it is mounted: %s. Check that each node has the plugin %s, and read the active node's log."
-                .formatted(mount.path(), error.get(), Plugin.of(mount).title()));
+                .formatted(mount.path(), error.get(), Plugin.of(mount).displayName()));
       }
       return List.of();
     } catch (VaultException failure) {
-      return List.of(uncheckedMessage(mount, failure));
+      return List.of(checkFailedMessage(mount, failure));
     }
   }
 
-  private static String uncheckedMessage(Mount mount, VaultException failure) {
+  private static String checkFailedMessage(Mount mount, VaultException failure) {
     return "%s couldn't be checked: %s. Send the mount a request to confirm that it works. If you run OpenBao, restart the standby nodes before that test."
         .formatted(mount.path(), failure.getMessage());
   }
@@ -141,7 +141,7 @@ public final class RestoredMount {
    * Rebuilds a PKI mount's CRLs, and returns an error message if that fails. A recovered issuer
    * needs this, because deleting it also deleted its CRL.
    */
-  public static Optional<String> buildRevocationLists(DataApi api, String mount)
+  public static Optional<String> rebuildCrls(DataApi api, String mount)
       throws InterruptedException {
     try {
       api.read(mount + "crl/rotate");
@@ -153,7 +153,7 @@ public final class RestoredMount {
     }
   }
 
-  private static List<String> testConnection(DataApi api, String mount)
+  private static List<String> testAllConnections(DataApi api, String mount)
       throws VaultException, InterruptedException {
     List<String> problems = new ArrayList<>();
     for (String name : api.list(mount + "config")) {

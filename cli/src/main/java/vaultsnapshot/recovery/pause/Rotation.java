@@ -22,24 +22,27 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * The next password rotation of a static role. The external system keeps the new password, so a
  * restore that reverts the rotation leaves Vault with an invalid one.
  *
- * @param due the time of the next rotation, or empty if the role's storage record doesn't give it
+ * @param scheduledAt the time of the next rotation, or empty if the role's storage record doesn't
+ *     give it
  * @param period the time between rotations, or zero if it is unknown
- * @param delay the longest that the server may take after {@code due} to perform the rotation
+ * @param maxDelay the longest that the server may take after {@code scheduledAt} to perform the
+ *     rotation
  */
-public record Rotation(String path, Optional<Instant> due, Duration period, Duration delay) {
+public record Rotation(
+    String path, Optional<Instant> scheduledAt, Duration period, Duration maxDelay) {
 
   /**
    * How long a rotation must be overdue to be considered permanently failing. The pause ignores
    * such rotations.
    */
-  private static final Duration STUCK = Duration.ofMinutes(5);
+  private static final Duration STUCK_THRESHOLD = Duration.ofMinutes(5);
 
   /**
    * Reads the next rotation of each static role in these mounts. The snapshot must be from the same
    * cluster as the mounts.
    */
   static List<Rotation> findAll(OpenSnapshot snapshot, SnapshotMounts mounts) throws IOException {
-    List<Rotation> all = new ArrayList<>();
+    List<Rotation> rotations = new ArrayList<>();
     for (NamespacedMount mount : mounts.all()) {
       RotatingEngine engine = RotatingEngine.of(mount.entry()).orElse(null);
       if (engine != null) {
@@ -48,37 +51,39 @@ public record Rotation(String path, Optional<Instant> due, Duration period, Dura
             List.of(prefix),
             (key, content) -> {
               String path = mount.pathText() + engine.apiPrefix() + key.substring(prefix.length());
-              all.add(read(path, content, engine.delay()));
+              rotations.add(read(path, content, engine.maxRotationDelay()));
             });
       }
     }
-    if (!all.isEmpty()) {
-      Instant stuck = snapshot.takenAt().minus(STUCK);
-      all.removeIf(rotation -> rotation.due.filter(stuck::isAfter).isPresent());
+    if (!rotations.isEmpty()) {
+      Instant stuckCutoff = snapshot.takenAt().minus(STUCK_THRESHOLD);
+      rotations.removeIf(rotation -> rotation.scheduledAt.filter(stuckCutoff::isAfter).isPresent());
     }
-    return all;
+    return rotations;
   }
 
-  static Rotation read(String path, LazyContent<byte[]> content, Duration delay)
+  static Rotation read(String path, LazyContent<byte[]> content, Duration maxDelay)
       throws IOException {
     try {
-      JsonObject stored = StoredJson.parse(path, content.read());
-      JsonObject account = Json.objectOrEmpty(stored, "static_account");
+      JsonObject storedJson = StoredJson.parse(path, content.read());
+      JsonObject account = Json.objectOrEmpty(storedJson, "static_account");
       Duration period = Duration.ofNanos(Json.wholeNumber(account, "rotation_period").orElse(0L));
       // The AWS engine stores "expiration". The other engines store next_vault_rotation, or in
       // OpenBao only last_vault_rotation.
-      Optional<Instant> due =
-          time(stored, "expiration")
-              .or(() -> time(account, "next_vault_rotation").filter(Instant.EPOCH::isBefore))
-              .or(() -> time(account, "last_vault_rotation").map(last -> last.plus(period)));
-      return new Rotation(path, due, period, delay);
+      Optional<Instant> scheduledAt =
+          parseTime(storedJson, "expiration")
+              .or(() -> parseTime(account, "next_vault_rotation").filter(Instant.EPOCH::isBefore))
+              .or(() ->
+                  parseTime(account, "last_vault_rotation")
+                      .map(lastRotation -> lastRotation.plus(period)));
+      return new Rotation(path, scheduledAt, period, maxDelay);
     } catch (ExplainedException | DateTimeParseException unreadable) {
-      return new Rotation(path, Optional.empty(), Duration.ZERO, delay);
+      return new Rotation(path, Optional.empty(), Duration.ZERO, maxDelay);
     }
   }
 
-  private static Optional<Instant> time(JsonObject stored, String field) {
-    return Json.text(stored, field).map(Instant::parse);
+  private static Optional<Instant> parseTime(JsonObject storedJson, String field) {
+    return Json.text(storedJson, field).map(Instant::parse);
   }
 
   /**
@@ -86,7 +91,7 @@ public record Rotation(String path, Optional<Instant> due, Duration period, Dura
    * is unknown.
    */
   boolean mayRunBy(Instant time) {
-    return due.filter(time::isBefore).isEmpty();
+    return scheduledAt.filter(time::isBefore).isEmpty();
   }
 
   /**
@@ -94,14 +99,15 @@ public record Rotation(String path, Optional<Instant> due, Duration period, Dura
    * longer than the one before, because a late rotation delays all later ones.
    */
   Stream<BusyTime> busyTimesUntil(Instant end) {
-    Stream<BusyTime> next = due.map(time -> new BusyTime(time, time.plus(delay))).stream();
+    Stream<BusyTime> nextBusyTime =
+        scheduledAt.map(time -> new BusyTime(time, time.plus(maxDelay))).stream();
     return period.compareTo(Duration.ofSeconds(1)) < 0
-        ? next
-        : next.flatMap(first ->
+        ? nextBusyTime
+        : nextBusyTime.flatMap(firstBusyTime ->
             Stream.iterate(
-                first,
+                firstBusyTime,
                 each -> each.from().isBefore(end),
                 each ->
-                    new BusyTime(each.from().plus(period), each.to().plus(period).plus(delay))));
+                    new BusyTime(each.from().plus(period), each.to().plus(period).plus(maxDelay))));
   }
 }

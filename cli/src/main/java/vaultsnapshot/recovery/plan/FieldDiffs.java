@@ -29,12 +29,12 @@ public final class FieldDiffs {
    * Matches the names of settings whose values are safe to show in every built-in mount type, in
    * addition to the fields that the {@code diff} command shows.
    */
-  private static final Pattern SAFE =
+  private static final Pattern SAFE_FIELD =
       Pattern.compile(
           String.join(
               "|",
               "(token_|allowed_|disallowed_)?policies(_glob)?",
-              AuthKind.RADIUS_POLICIES,
+              AuthKind.RADIUS_POLICY_FIELD,
               "(token_|secret_id_)?bound_(cidrs|claims|claims_type|audiences|subject|issuer)",
               "bound_service_account_(names|namespaces|namespace_selector)",
               "allowed_(domains|users|roles|extensions|common_names|entity_aliases|uri_sans|other_sans)",
@@ -44,8 +44,8 @@ public final class FieldDiffs {
               "delete_version_after|(ocsp_)?expiry|listing_visibility|plugin_version|rate_limit_exempt_paths",
               "audit_non_hmac_(request|response)_keys|(passthrough_request|allowed_response)_headers"));
 
-  private static final Pattern POLICIES = Pattern.compile("(token_|allowed_)?policies");
-  private static final Pattern BINDING =
+  private static final Pattern POLICIES_FIELD = Pattern.compile("(token_|allowed_)?policies");
+  private static final Pattern CONSTRAINT_FIELD =
       Pattern.compile(
           "(token_|secret_id_)?bound_(?!claims_type).+|allowed_.+|allow_any_name|audience|cidr_list|required_extensions");
 
@@ -53,7 +53,7 @@ public final class FieldDiffs {
    * Matches the fields whose durations are written as text in JSON and saved plans. Other durations
    * are numbers there.
    */
-  private static final Pattern DURATION =
+  private static final Pattern DURATION_FIELD =
       Pattern.compile(".*(ttl|period|duration|leeway|interval)");
 
   private static final long NANOS_PER_SECOND = 1_000_000_000;
@@ -62,7 +62,12 @@ public final class FieldDiffs {
 
   public static List<FieldDiff> between(FieldRules rules, JsonObject current, JsonObject wanted) {
     return rules.differingFields(current, wanted).stream()
-        .map(field -> of(rules, field, rules.valueOf(current, field), rules.valueOf(wanted, field)))
+        .map(field ->
+            of(
+                rules,
+                field,
+                rules.normalizedValue(current, field),
+                rules.normalizedValue(wanted, field)))
         .toList();
   }
 
@@ -70,11 +75,11 @@ public final class FieldDiffs {
    * Returns the fields that a reviewer needs to see when an item is recreated: its policy document,
    * its attached policies, and restrictions such as {@code bound_cidrs} or {@code allowed_domains}.
    */
-  public static List<FieldDiff> ofCreated(FieldRules rules, JsonObject wanted) {
+  public static List<FieldDiff> forRecreatedItem(FieldRules rules, JsonObject wanted) {
     return between(rules, Json.of(), wanted).stream()
         .filter(field ->
             field instanceof FieldDiff.PolicyDocument
-                || POLICIES.matcher(field.name()).matches()
+                || POLICIES_FIELD.matcher(field.name()).matches()
                 || isGitHubPolicies(field)
                 || isRadiusPolicies(field)
                 || isRoleConstraint(field))
@@ -86,7 +91,7 @@ public final class FieldDiffs {
    * is sensitive.
    */
   public static boolean isGitHubPolicies(FieldDiff field) {
-    return field instanceof FieldDiff.Value && field.name().equals(AuthKind.GITHUB_POLICIES);
+    return field instanceof FieldDiff.Value && field.name().equals(AuthKind.GITHUB_POLICY_FIELD);
   }
 
   /**
@@ -94,19 +99,21 @@ public final class FieldDiffs {
    * with this name is sensitive.
    */
   public static boolean isRadiusPolicies(FieldDiff field) {
-    return !(field instanceof FieldDiff.Sensitive) && field.name().equals(AuthKind.RADIUS_POLICIES);
+    return !(field instanceof FieldDiff.Sensitive)
+        && field.name().equals(AuthKind.RADIUS_POLICY_FIELD);
   }
 
   /** Returns whether a field limits who may log in with a role, or what the role may issue. */
   public static boolean isRoleConstraint(FieldDiff field) {
-    return BINDING.matcher(field.name()).matches() && !POLICIES.matcher(field.name()).matches();
+    return CONSTRAINT_FIELD.matcher(field.name()).matches()
+        && !POLICIES_FIELD.matcher(field.name()).matches();
   }
 
   /**
    * Returns the keys whose values differ between two versions of a KV secret, without those values.
    * A key with an empty value counts as set, unlike an empty setting.
    */
-  public static <T> List<FieldDiff> ofSecret(
+  public static <T> List<FieldDiff> betweenSecrets(
       Map<String, T> current, Map<String, T> wanted, BiPredicate<T, T> isSame) {
     return Stream.concat(current.keySet().stream(), wanted.keySet().stream())
         .distinct()
@@ -115,7 +122,7 @@ public final class FieldDiffs {
             !current.containsKey(name)
                 || !wanted.containsKey(name)
                 || !isSame.test(current.get(name), wanted.get(name)))
-        .map(name -> sensitive(name, current.containsKey(name), wanted.containsKey(name)))
+        .map(name -> sensitiveDiff(name, current.containsKey(name), wanted.containsKey(name)))
         .toList();
   }
 
@@ -134,30 +141,32 @@ public final class FieldDiffs {
 
   private static FieldDiff of(
       FieldRules rules, String field, JsonElement current, JsonElement wanted) {
-    String name = FieldRules.planName(field);
-    if (rules.document().equals(Optional.of(field))) {
+    String name = FieldRules.planFieldName(field);
+    if (rules.policyTextField().equals(Optional.of(field))) {
       return new FieldDiff.PolicyDocument(name, text(current), text(wanted));
     }
-    if (rules.shown().contains(field)) {
-      return of(rules.describe(field, current, wanted));
+    if (rules.shownFields().contains(field)) {
+      return of(rules.toFieldChange(field, current, wanted));
     }
     // A name with a dot can be an entry of a user-defined map, which can hold anything. So its
     // value is hidden even if the name looks safe.
     boolean isSafe =
-        !rules.credentials().contains(field)
+        !rules.credentialFields().contains(field)
             && !field.contains(".")
-            && (SAFE.matcher(name).matches()
+            && (SAFE_FIELD.matcher(name).matches()
                 || (isNumberOrFlag(current) && isNumberOrFlag(wanted)));
     if (!isSafe) {
-      return sensitive(name, !current.isJsonNull(), !wanted.isJsonNull());
+      return sensitiveDiff(name, !current.isJsonNull(), !wanted.isJsonNull());
     }
     if (current.isJsonPrimitive() || wanted.isJsonPrimitive()) {
-      return new FieldDiff.Value(name, value(name, current, wanted), value(name, wanted, current));
+      return new FieldDiff.Value(
+          name, formatValue(name, current, wanted), formatValue(name, wanted, current));
     }
-    return new FieldDiff.Elements(name, onlyIn(current, wanted), onlyIn(wanted, current));
+    return new FieldDiff.Elements(
+        name, elementsOnlyIn(current, wanted), elementsOnlyIn(wanted, current));
   }
 
-  private static FieldDiff sensitive(String name, boolean isSet, boolean willBeSet) {
+  private static FieldDiff sensitiveDiff(String name, boolean isSet, boolean willBeSet) {
     if (!isSet) {
       return new FieldDiff.Sensitive(name, FieldDiff.Edit.ADD);
     }
@@ -165,38 +174,39 @@ public final class FieldDiffs {
   }
 
   private static boolean isNumberOrFlag(JsonElement value) {
-    return value.isJsonNull() || (value instanceof JsonPrimitive single && !single.isString());
+    return value.isJsonNull()
+        || (value instanceof JsonPrimitive primitive && !primitive.isString());
   }
 
   /**
    * Formats a field's value for display. An unset value is shown as false, 0 or "none", depending
    * on the type of the value that it is compared with.
    */
-  private static String value(String name, JsonElement value, JsonElement other) {
-    if (value.isJsonNull() && other instanceof JsonPrimitive example) {
-      if (example.isBoolean()) {
+  private static String formatValue(String name, JsonElement value, JsonElement other) {
+    if (value.isJsonNull() && other instanceof JsonPrimitive otherPrimitive) {
+      if (otherPrimitive.isBoolean()) {
         return "false";
       }
-      return example.isNumber() ? "0" : "none";
+      return otherPrimitive.isNumber() ? "0" : "none";
     }
     if (value instanceof JsonPrimitive number
         && number.isNumber()
-        && DURATION.matcher(name).matches()) {
+        && DURATION_FIELD.matcher(name).matches()) {
       // Storage records hold durations in nanoseconds, and the API uses seconds. Durations are
       // always whole seconds, so a multiple of a billion is taken to be nanoseconds.
       long amount = number.getAsLong();
-      return ApiFields.text(
+      return ApiFields.formatDuration(
           Duration.ofSeconds(amount % NANOS_PER_SECOND == 0 ? amount / NANOS_PER_SECOND : amount));
     }
     return text(value);
   }
 
-  private static List<String> onlyIn(JsonElement value, JsonElement other) {
-    Set<String> common = members(other).collect(Collectors.toSet());
-    return members(value).filter(member -> !common.contains(member)).toList();
+  private static List<String> elementsOnlyIn(JsonElement value, JsonElement other) {
+    Set<String> otherElements = elementsOf(other).collect(Collectors.toSet());
+    return elementsOf(value).filter(member -> !otherElements.contains(member)).toList();
   }
 
-  private static Stream<String> members(JsonElement value) {
+  private static Stream<String> elementsOf(JsonElement value) {
     return switch (value) {
       case JsonArray list -> list.asList().stream().map(FieldDiffs::text);
       case JsonObject map ->

@@ -6,8 +6,9 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * An earlier KV v2 version that stays readable, unless a {@code max_versions} that the token can't
  * read evicts it.
  *
- * @param secret the secret's path in the running cluster
- * @param expires whether it has a future deletion time, for which {@code vault kv rollback} refuses
- *     it
+ * @param secretPath the secret's path in the running cluster
+ * @param hasDeletionTime whether it has a future deletion time, for which {@code vault kv rollback}
+ *     refuses it
  */
-public record FormerVersion(String namespace, FullPath secret, long number, boolean expires) {}
+public record FormerVersion(
+    String namespace, FullPath secretPath, long number, boolean hasDeletionTime) {}

@@ -202,7 +202,7 @@ public enum MergeSkipReason implements Note.Code {
     this.kind = kind;
   }
 
-  public static MergeSkipReason of(UnreadableItems.Unreadable item) {
+  public static MergeSkipReason of(UnreadableItems.UnreadableItem item) {
     return item.isInCluster() ? DAMAGED_IN_CLUSTER : DAMAGED_IN_SNAPSHOT;
   }
 

@@ -45,7 +45,7 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
     }
 
     /** Returns a list of one note with these values, or an empty list if there are no values. */
-    default List<Note> noteIfAny(Collection<?> values) {
+    default List<Note> noteListIfAny(Collection<?> values) {
       return values.isEmpty() ? List.of() : List.of(noteWithValues(values));
     }
   }
@@ -70,41 +70,41 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
     return path(paths.size() - 1);
   }
 
-  public String text(int index) {
+  public String valueAt(int index) {
     return argument(values, index);
   }
 
-  public String lastText() {
-    return text(values.size() - 1);
+  public String lastValue() {
+    return valueAt(values.size() - 1);
   }
 
   public long number(int index) {
-    return Long.parseLong(textMatching(index, "\\d{1,18}"));
+    return Long.parseLong(requireTextMatching(index, "\\d{1,18}"));
   }
 
   boolean flag(int index) {
-    return Boolean.parseBoolean(textMatching(index, "true|false"));
+    return Boolean.parseBoolean(requireTextMatching(index, "true|false"));
   }
 
-  public <T extends Enum<T>> T constant(int index, Class<T> type) {
+  public <T extends Enum<T>> T enumConstant(int index, Class<T> type) {
     return Stream.of(type.getEnumConstants())
-        .filter(each -> each.name().equals(text(index)))
+        .filter(each -> each.name().equals(valueAt(index)))
         .findFirst()
         .orElseThrow(() -> new InvalidArgument(code));
   }
 
-  private String textMatching(int index, String pattern) {
-    if (!text(index).matches(pattern)) {
+  private String requireTextMatching(int index, String pattern) {
+    if (!valueAt(index).matches(pattern)) {
       throw new InvalidArgument(code);
     }
-    return text(index);
+    return valueAt(index);
   }
 
-  private <T> T argument(List<T> all, int index) {
-    if (index < 0 || index >= all.size()) {
+  private <T> T argument(List<T> arguments, int index) {
+    if (index < 0 || index >= arguments.size()) {
       throw new InvalidArgument(code);
     }
-    return all.get(index);
+    return arguments.get(index);
   }
 
   /**

@@ -17,7 +17,7 @@ public final class NoteValues {
   public record OtherSealKey(
       String key, String referenceSnapshot, String otherKey, boolean isInS3) {
     public static OtherSealKey of(Note note) {
-      return new OtherSealKey(note.text(0), note.text(1), note.text(2), note.flag(3));
+      return new OtherSealKey(note.valueAt(0), note.valueAt(1), note.valueAt(2), note.flag(3));
     }
   }
 
@@ -28,14 +28,14 @@ public final class NoteValues {
    */
   public record UncomparedSealKey(String key, String referenceSnapshot, String error) {
     public static UncomparedSealKey of(Note note) {
-      return new UncomparedSealKey(note.text(0), note.text(1), note.text(2));
+      return new UncomparedSealKey(note.valueAt(0), note.valueAt(1), note.valueAt(2));
     }
   }
 
   /** The values of {@link SnapshotWarning#SEAL_KEY_UNCONFIRMED}. */
   public record UnconfirmedSealKey(String key, boolean isInS3) {
     public static UnconfirmedSealKey of(Note note) {
-      return new UnconfirmedSealKey(note.text(0), note.flag(1));
+      return new UnconfirmedSealKey(note.valueAt(0), note.flag(1));
     }
   }
 
@@ -43,23 +43,23 @@ public final class NoteValues {
    * The values of {@link SnapshotWarning#DOUBTFUL_TIME}, which are also the first values of {@link
    * SnapshotWarning#RAFT_INDEX_DROPS}.
    */
-  public record IndexDrop(String snapshot, long index, String earlier, long earlierIndex) {
+  public record IndexDrop(String snapshot, long index, String earlierSnapshot, long earlierIndex) {
     public static IndexDrop of(Note note) {
-      return new IndexDrop(note.text(0), note.number(1), note.text(2), note.number(3));
+      return new IndexDrop(note.valueAt(0), note.number(1), note.valueAt(2), note.number(3));
     }
   }
 
   /** The values of {@link SnapshotWarning#SEVERAL_CLUSTERS}. */
-  public record SeveralClusters(IndexDrop example, String history, String folder) {
+  public record SeveralClusters(IndexDrop exampleDrop, String history, String folder) {
     public static SeveralClusters of(Note note) {
-      return new SeveralClusters(IndexDrop.of(note), note.text(4), note.text(5));
+      return new SeveralClusters(IndexDrop.of(note), note.valueAt(4), note.valueAt(5));
     }
   }
 
   /** The values of {@link SnapshotWarning#OTHER_NODES}. */
-  public record OtherNodes(String snapshot, String earlier, String folder) {
+  public record OtherNodes(String snapshot, String earlierSnapshot, String folder) {
     public static OtherNodes of(Note note) {
-      return new OtherNodes(note.text(0), note.text(1), note.text(2));
+      return new OtherNodes(note.valueAt(0), note.valueAt(1), note.valueAt(2));
     }
   }
 
@@ -67,7 +67,7 @@ public final class NoteValues {
   public record RetainedVersionValues(
       String version, boolean needsUndelete, boolean needsRollback) {
     public static RetainedVersionValues of(Note note) {
-      return new RetainedVersionValues(note.text(0), note.flag(1), note.flag(2));
+      return new RetainedVersionValues(note.valueAt(0), note.flag(1), note.flag(2));
     }
 
     public Note note() {

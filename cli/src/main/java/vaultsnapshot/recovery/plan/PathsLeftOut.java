@@ -29,7 +29,7 @@ public record PathsLeftOut(Set<FullPath> excluded, Set<FullPath> notInSavedPlan)
     return union(excluded, notInSavedPlan);
   }
 
-  public PathsLeftOut and(PathsLeftOut other) {
+  public PathsLeftOut mergedWith(PathsLeftOut other) {
     return new PathsLeftOut(
         union(excluded, other.excluded), union(notInSavedPlan, other.notInSavedPlan));
   }

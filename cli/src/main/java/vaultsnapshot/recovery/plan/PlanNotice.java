@@ -161,7 +161,7 @@ public enum PlanNotice implements Note.Code {
   public static final String IN_OTHER_NAMESPACE = "other-namespace";
 
   /** Returns the caveats of recovering these mounts as a whole. */
-  public static List<Note> ofWholeMounts(List<NamespacedMount> mounts) {
+  public static List<Note> notesForWholeMounts(List<NamespacedMount> mounts) {
     if (mounts.isEmpty()) {
       return List.of();
     }

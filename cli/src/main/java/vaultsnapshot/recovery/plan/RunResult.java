@@ -10,13 +10,13 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /**
  * What a command has done with its plan.
  *
- * @param written the paths that were written and verified, except those that also have a failure
- *     among the remaining items
+ * @param writtenPaths the paths that were written and verified, except those that also have a
+ *     failure among the remaining items
  * @param remaining the items that still don't match the snapshot, including those that the plan has
  *     skipped
  */
 public record RunResult(
-    Status status, List<FullPath> written, List<Skip> remaining, List<Note> notices) {
+    Status status, List<FullPath> writtenPaths, List<Skip> remaining, List<Note> notices) {
 
   public enum Status {
     COMPLETE,
@@ -37,16 +37,20 @@ public record RunResult(
 
   /** Returns the result of a run that reached its end. */
   public static RunResult of(
-      Collection<FullPath> written, List<Skip> remaining, List<Note> notices) {
+      Collection<FullPath> writtenPaths, List<Skip> remaining, List<Note> notices) {
     boolean hasFailed =
         remaining.stream().anyMatch(Skip::isFailure)
             || notices.stream().anyMatch(note -> note.is(PlanNotice.CLUSTER_NEEDS_ATTENTION));
-    Set<FullPath> failed =
+    Set<FullPath> failedPaths =
         remaining.stream().filter(Skip::isFailure).map(Skip::path).collect(Collectors.toSet());
     return new RunResult(
         hasFailed ? Status.PARTIAL : Status.COMPLETE,
-        written.stream().filter(path -> !failed.contains(path)).distinct().sorted().toList(),
-        Skip.join(remaining),
+        writtenPaths.stream()
+            .filter(path -> !failedPaths.contains(path))
+            .distinct()
+            .sorted()
+            .toList(),
+        Skip.sortAndMerge(remaining),
         notices);
   }
 
@@ -54,17 +58,17 @@ public record RunResult(
     return new RunResult(status, List.of(), List.of(), List.of());
   }
 
-  public RunResult unfinished() {
-    return new RunResult(Status.UNFINISHED, written, remaining, notices);
+  public RunResult asUnfinished() {
+    return new RunResult(Status.UNFINISHED, writtenPaths, remaining, notices);
   }
 
-  public RunResult withRemaining(List<Skip> more) {
-    return mergedWith(of(List.of(), more, List.of()));
+  public RunResult withRemaining(List<Skip> extraSkips) {
+    return mergedWith(of(List.of(), extraSkips, List.of()));
   }
 
   public RunResult mergedWith(RunResult other) {
     return of(
-        Stream.concat(written.stream(), other.written.stream()).toList(),
+        Stream.concat(writtenPaths.stream(), other.writtenPaths.stream()).toList(),
         Stream.concat(remaining.stream(), other.remaining.stream()).toList(),
         Stream.concat(notices.stream(), other.notices.stream()).toList());
   }

@@ -47,7 +47,7 @@ public record Skip(FullPath path, Category category, List<Note> reasons, List<Fi
   }
 
   /** Returns whether a mount can only be recovered after a manual step. */
-  public boolean blocksMount() {
+  public boolean mountNeedsManualStep() {
     return category == Category.BLOCKER
         && path.isPrefix()
         && (hasReason(ItemProblem.ERROR) || hasReason(ItemProblem.PLUGIN_MISSING));
@@ -61,16 +61,16 @@ public record Skip(FullPath path, Category category, List<Note> reasons, List<Fi
   }
 
   /** Sorts skips, and joins those with the same path and category. Drops skips without a reason. */
-  public static List<Skip> join(List<Skip> all) {
-    Map<Skip, Skip> joined =
+  public static List<Skip> sortAndMerge(List<Skip> skips) {
+    Map<Skip, Skip> mergedSkips =
         new TreeMap<>(Comparator.comparing(Skip::path).thenComparing(Skip::category));
-    all.stream()
+    skips.stream()
         .filter(skip -> !skip.reasons.isEmpty())
-        .forEach(skip -> joined.merge(skip, skip, Skip::and));
-    return List.copyOf(joined.values());
+        .forEach(skip -> mergedSkips.merge(skip, skip, Skip::mergedWith));
+    return List.copyOf(mergedSkips.values());
   }
 
-  private Skip and(Skip other) {
+  private Skip mergedWith(Skip other) {
     return new Skip(
         path,
         category,

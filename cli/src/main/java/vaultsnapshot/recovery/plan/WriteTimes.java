@@ -10,10 +10,11 @@ import java.util.List;
  * @param areOutsideWindow whether the times of all these writes are known, and all lie outside the
  *     time window that the user gave
  */
-public record WriteTimes(List<Instant> all, boolean areOutsideWindow) {
+public record WriteTimes(List<Instant> instants, boolean areOutsideWindow) {
   public static final WriteTimes UNKNOWN = new WriteTimes(List.of(), false);
 
   public boolean arePartlyOutsideWindow(TimeWindow window) {
-    return all().stream().anyMatch(window::excludes) && !all().stream().allMatch(window::excludes);
+    return instants().stream().anyMatch(window::excludes)
+        && !instants().stream().allMatch(window::excludes);
   }
 }

@@ -17,28 +17,30 @@ public final class NearestNames {
   private static final int MAX_SHOWN = 8;
 
   private final Set<String> wantedPairs;
-  private final TreeSet<Rated> nearest =
+  private final TreeSet<ScoredName> nearest =
       new TreeSet<>(
-          Comparator.comparingDouble(Rated::likeness).reversed().thenComparing(Rated::name));
-  private long count;
+          Comparator.comparingDouble(ScoredName::similarity)
+              .reversed()
+              .thenComparing(ScoredName::name));
+  private long candidateCount;
 
-  private record Rated(String name, double likeness) {}
+  private record ScoredName(String name, double similarity) {}
 
-  NearestNames(String wanted) {
-    this.wantedPairs = pairsIn(wanted);
+  NearestNames(String typedName) {
+    this.wantedPairs = letterPairsIn(typedName);
   }
 
   /** Returns the most similar of at least one name. */
-  public static String nearest(String wanted, Collection<String> names) {
-    NearestNames list = new NearestNames(wanted);
-    names.forEach(list::add);
-    return list.nearest.first().name();
+  public static String nearest(String typedName, Collection<String> names) {
+    NearestNames nearestNames = new NearestNames(typedName);
+    names.forEach(nearestNames::add);
+    return nearestNames.nearest.first().name();
   }
 
-  static Note list(String wanted, Collection<String> paths) {
-    NearestNames list = new NearestNames(wanted);
-    paths.forEach(list::add);
-    return list.asNote();
+  static Note similarPathsNote(String typedName, Collection<String> paths) {
+    NearestNames nearestNames = new NearestNames(typedName);
+    paths.forEach(nearestNames::add);
+    return nearestNames.asNote();
   }
 
   /**
@@ -46,16 +48,17 @@ public final class NearestNames {
    * the share of adjacent letter pairs that it has in common with the mistyped name.
    */
   void add(String name) {
-    Set<String> pairs = pairsIn(name);
-    long common = pairs.stream().filter(wantedPairs::contains).count();
-    nearest.add(new Rated(name, (double) common / (pairs.size() + wantedPairs.size())));
+    Set<String> pairs = letterPairsIn(name);
+    long commonPairCount = pairs.stream().filter(wantedPairs::contains).count();
+    nearest.add(
+        new ScoredName(name, (double) commonPairCount / (pairs.size() + wantedPairs.size())));
     if (nearest.size() > MAX_SHOWN) {
       nearest.pollLast();
     }
-    count++;
+    candidateCount++;
   }
 
-  private static Set<String> pairsIn(String name) {
+  private static Set<String> letterPairsIn(String name) {
     String text = " " + name.toLowerCase(Locale.ROOT) + " ";
     return IntStream.range(0, text.length() - 1)
         .mapToObj(start -> text.substring(start, start + 2))
@@ -63,13 +66,13 @@ public final class NearestNames {
   }
 
   boolean isEmpty() {
-    return count == 0;
+    return candidateCount == 0;
   }
 
   Note asNote() {
     return new Note(
         ItemProblem.SIMILAR_PATHS,
         nearest.stream().map(each -> new FullPath(each.name())).toList(),
-        List.of(Long.toString(count - nearest.size())));
+        List.of(Long.toString(candidateCount - nearest.size())));
   }
 }

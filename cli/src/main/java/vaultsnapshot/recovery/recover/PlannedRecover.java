@@ -48,7 +48,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
    */
   public record Inputs(
       OpenSnapshot snapshot,
-      CurrentClusterReader cluster,
+      CurrentClusterReader clusterReader,
       SnapshotChoice snapshotChoice,
       Listener listener) {}
 
@@ -64,7 +64,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
     void onCompared();
 
     /** Receives the snapshot's records that can't be decrypted. */
-    void foundDamage(List<DamagedRecord> records);
+    void onDamageFound(List<DamagedRecord> records);
   }
 
   private PlannedRecover(
@@ -95,33 +95,33 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
       throws IOException, InterruptedException {
     // Checking every record of the snapshot for damage takes longer than most plans. So do it only
     // if planning runs into a damaged record, or the plan needs a pause.
-    PlannedRecover first;
+    PlannedRecover initialRun;
     try {
-      first = compare(inputs, request, leftOut, notices, inputs.snapshot());
-    } catch (DamagedArchiveException damaged) {
-      OpenSnapshot readable = hideDamage(inputs).orElseThrow(() -> damaged);
-      return compare(inputs, request, leftOut, notices, readable);
+      initialRun = compare(inputs, request, leftOut, notices, inputs.snapshot());
+    } catch (DamagedArchiveException damageFailure) {
+      OpenSnapshot undamagedView = findViewWithoutDamage(inputs).orElseThrow(() -> damageFailure);
+      return compare(inputs, request, leftOut, notices, undamagedView);
     }
-    if (!first.plan.needsPause()) {
-      return first;
+    if (!initialRun.plan.needsPause()) {
+      return initialRun;
     }
-    Optional<OpenSnapshot> readable = hideDamage(inputs);
-    return readable.isPresent()
-        ? compare(inputs, request, leftOut, notices, readable.get())
-        : first;
+    Optional<OpenSnapshot> undamagedView = findViewWithoutDamage(inputs);
+    return undamagedView.isPresent()
+        ? compare(inputs, request, leftOut, notices, undamagedView.get())
+        : initialRun;
   }
 
   /**
    * Returns a view of the snapshot that hides its damaged records, or empty if no record is
    * damaged.
    */
-  private static Optional<OpenSnapshot> hideDamage(Inputs inputs) throws IOException {
+  private static Optional<OpenSnapshot> findViewWithoutDamage(Inputs inputs) throws IOException {
     KnownDamage damage = KnownDamage.findInSnapshot(inputs.snapshot());
     if (damage.isEmpty()) {
       return Optional.empty();
     }
-    inputs.listener().foundDamage(damage.records());
-    return Optional.of(damage.hideIn(inputs.snapshot()));
+    inputs.listener().onDamageFound(damage.records());
+    return Optional.of(damage.viewWithoutDamage(inputs.snapshot()));
   }
 
   private static PlannedRecover compare(
@@ -134,14 +134,15 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
     try {
       RecoverPlanner planner =
           new RecoverPlanner(
-              request, leftOut, source, inputs.cluster(), inputs.listener().onComparing());
+              request, leftOut, source, inputs.clusterReader(), inputs.listener().onComparing());
       RecoveryPlan plan = planner.plan(inputs.snapshotChoice());
       Plan changes = plan.writePlan().plan();
-      List<Note> warnings = new ArrayList<>(MissingPolicies.find(changes, source, request.api()));
-      if (plan.needsPause() && inputs.cluster().hasSnapshot()) {
+      List<Note> warnings =
+          new ArrayList<>(MissingPolicies.findWarnings(changes, source, request.api()));
+      if (plan.needsPause() && inputs.clusterReader().hasSnapshot()) {
         warnings.addAll(
-            MissingRestrictions.find(
-                changes, new SnapshotMounts(source), inputs.cluster().run().mounts()));
+            MissingRestrictions.findWarnings(
+                changes, new SnapshotMounts(source), inputs.clusterReader().run().mounts()));
       }
 
       return new PlannedRecover(inputs, request, leftOut, notices, source, plan, warnings);
@@ -162,8 +163,8 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
    * Returns the description of the running cluster. This takes a snapshot of the cluster, unless
    * planning has already taken one.
    */
-  public TargetCluster target() throws IOException, InterruptedException {
-    return inputs.cluster().run().target();
+  public TargetCluster readTargetCluster() throws IOException, InterruptedException {
+    return inputs.clusterReader().run().target();
   }
 
   public boolean assumesOverwrite() {
@@ -178,21 +179,21 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
     return plan.pathsNeedingAttention(request);
   }
 
-  public RecoveryPlan details() {
+  public RecoveryPlan recoveryPlan() {
     return plan;
   }
 
-  public PlannedRecover withOption(RecoverOption option, Note... more)
+  public PlannedRecover replanWithOption(RecoverOption option, Note... extraNotices)
       throws IOException, InterruptedException {
     return planFor(
         inputs,
-        request.with(option),
+        request.withOption(option),
         leftOut,
-        Stream.concat(notices.stream(), Stream.of(more)).toList());
+        Stream.concat(notices.stream(), Stream.of(extraNotices)).toList());
   }
 
   /** Returns whether this plan gives items new IDs that a pause ({@code --exact}) could avoid. */
-  public boolean couldKeepIds() {
+  public boolean pauseWouldKeepIds() {
     return notices.stream().noneMatch(notice -> notice.is(SnapshotWarning.OTHER_CLUSTER))
         && !plan.pathsGettingNewIds().isEmpty()
         && !plan.needsPause()
@@ -209,17 +210,18 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   public Plan plan() {
     return writePlan()
         .plan()
-        .withNotices(couldKeepIds() ? List.of(PlanNotice.EXACT_KEEPS_IDS.note()) : List.of())
+        .withNotices(pauseWouldKeepIds() ? List.of(PlanNotice.EXACT_KEEPS_IDS.note()) : List.of())
         .withNotices(notices)
         .withNotices(warnings);
   }
 
   @Override
-  public Optional<PausePlan> pause() throws IOException, InterruptedException {
+  public Optional<PausePlan> planPauseOnce() throws IOException, InterruptedException {
     if (pause.isEmpty() && plan.needsPause() && !writePlan().plan().isBlocked()) {
       pause =
           Optional.of(
-              PausePlan.of(inputs.cluster().run(), sourceSnapshot(), writePlan().pauseContent()));
+              PausePlan.prepare(
+                  inputs.clusterReader().run(), sourceSnapshot(), writePlan().pauseContent()));
     }
     return pause;
   }
@@ -239,30 +241,30 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   }
 
   @Override
-  public PlannedRecover leavingOut(PathsLeftOut paths) throws IOException, InterruptedException {
-    return planFor(inputs, request, leftOut.and(paths), notices);
+  public PlannedRecover replanWithout(PathsLeftOut paths) throws IOException, InterruptedException {
+    return planFor(inputs, request, leftOut.mergedWith(paths), notices);
   }
 
   /** Plans again with one more path excluded, as if it had been given with {@code --exclude}. */
-  public PlannedRecover excluding(FullPath path) throws IOException, InterruptedException {
+  public PlannedRecover replanExcluding(FullPath path) throws IOException, InterruptedException {
     Selection selection = request.selection();
     return planFor(
         inputs,
-        request.with(
+        request.withSelection(
             new Selection(
                 selection.paths(),
-                Stream.concat(selection.excluded().stream(), Stream.of(path.text())).toList())),
+                Stream.concat(selection.exclusions().stream(), Stream.of(path.text())).toList())),
         leftOut,
         notices);
   }
 
   @Override
   public void deleteClusterSnapshot() throws IOException {
-    inputs.cluster().deleteSnapshotFile();
+    inputs.clusterReader().deleteSnapshotFile();
   }
 
   @Override
-  public RunResult conclude(RunResult ofWrites) {
-    return ofWrites.mergedWith(RunResult.of(List.of(), plan().skipped(), List.of()));
+  public RunResult conclude(RunResult writeResult) {
+    return writeResult.mergedWith(RunResult.of(List.of(), plan().skipped(), List.of()));
   }
 }

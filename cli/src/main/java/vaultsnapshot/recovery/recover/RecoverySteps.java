@@ -60,23 +60,23 @@ record RecoverySteps(
    * Builds the plan's steps, skips and notices.
    *
    * @param repairs the requests that make recovered items work again, such as a password rotation
-   * @param absent the skips for the requested paths that the snapshot doesn't have
+   * @param absentSkips the skips for the requested paths that the snapshot doesn't have
    * @param routeNotices the notices that arose while each path's route was chosen
    */
-  WritePlan build(List<WantedWrite.Repair> repairs, List<Skip> absent, List<Note> routeNotices)
+  WritePlan build(List<WantedWrite.Repair> repairs, List<Skip> absentSkips, List<Note> routeNotices)
       throws IOException, InterruptedException {
-    RoleWrites rolesInsteadOfPause = findRoleWritesInsteadOfPause();
-    if (rolesInsteadOfPause.isEmpty()) {
+    RoleWrites roleWrites = findRoleWritesInsteadOfPause();
+    if (roleWrites.isEmpty()) {
       moveAccessItemsIntoPause();
     }
     refuseMovesThatMayRevokeOperatorToken();
 
     // The draft is final from here on.
-    PauseContent pause = rolesInsteadOfPause.isEmpty() ? draft.pause() : PauseContent.NOTHING;
-    List<Skip> skipped = findSkipped(absent, pause, rolesInsteadOfPause);
+    PauseContent pause = roleWrites.isEmpty() ? draft.pauseContent() : PauseContent.NOTHING;
+    List<Skip> skipped = findSkipped(absentSkips, pause, roleWrites);
     List<PlannedChange> recordChanges = new ArrayList<>();
     Map<String, PlannedChange> apiChanges = new LinkedHashMap<>();
-    describe(pause)
+    plannedChangesByKey(pause)
         .forEach((key, change) -> {
           if (draft.isAssignedToPause(key)) {
             recordChanges.add(change);
@@ -87,16 +87,16 @@ record RecoverySteps(
 
     List<WriteStep> steps = new ArrayList<>();
     if (pause.isEmpty()) {
-      recordChanges.forEach(role -> steps.addAll(rolesInsteadOfPause.steps(role)));
+      recordChanges.forEach(role -> steps.addAll(roleWrites.steps(role)));
     } else {
-      steps.add(WriteStep.pause(recordChanges));
+      steps.add(WriteStep.ofPause(recordChanges));
     }
     repairs.forEach(repair -> steps.add(repairStep(repair)));
-    Task<OperatorAccess> operator = Task.memoize(() -> OperatorAccess.read(request.api()));
-    steps.addAll(apiPlanner.steps().build(draft, apiChanges, operator));
+    Task<OperatorAccess> operatorAccess = Task.memoize(() -> OperatorAccess.read(request.api()));
+    steps.addAll(apiPlanner.steps().build(draft, apiChanges, operatorAccess));
     for (PlannedIdentities each : identitiesWrittenByApi()) {
-      steps.addAll(each.steps(apiChanges, operator.run(), request.api()));
-      skipped.addAll(Obstacles.findOperatorEntityDisabled(each.writes(), operator.run()));
+      steps.addAll(each.steps(apiChanges, operatorAccess.run(), request.api()));
+      skipped.addAll(Obstacles.findOperatorEntityBlockers(each.writes(), operatorAccess.run()));
     }
 
     List<Note> notices = notices(routeNotices, pause);
@@ -111,11 +111,11 @@ record RecoverySteps(
    * roles that the API can write too. Otherwise, and with {@code --exact}, returns no writes.
    */
   private RoleWrites findRoleWritesInsteadOfPause() throws IOException, InterruptedException {
-    if (draft.pause().isEmpty() || request.allows(RecoverOption.EXACT)) {
+    if (draft.pauseContent().isEmpty() || request.allows(RecoverOption.EXACT)) {
       return RoleWrites.NONE;
     }
-    CurrentCluster cluster = pausePlanner.current();
-    return RoleWrites.insteadOf(draft.pauseParts(), cluster, older, differencesToWrite());
+    CurrentCluster cluster = pausePlanner.currentCluster();
+    return RoleWrites.insteadOfPause(draft.pauseParts(), cluster, older, differencesToWrite());
   }
 
   /**
@@ -123,16 +123,17 @@ record RecoverySteps(
    * them. They then change atomically.
    */
   private void moveAccessItemsIntoPause() throws IOException, InterruptedException {
-    if (draft.pause().isEmpty()
-        || !pausePlanner.current().canWriteAccessItemsInPause(older.snapshot())) {
+    if (draft.pauseContent().isEmpty()
+        || !pausePlanner.currentCluster().canWriteAccessItemsInPause(older.snapshot())) {
       return;
     }
     // Items that move into the pause keep the differences found through the API. A saved plan's
     // MACs are computed from those, so comparing storage records instead would invalidate the
     // saved plan.
     new PoliciesInPause(older, pausePlanner.currentMounts())
-        .inPause(writtenPaths())
-        .forEach((path, content) -> draft.assignToPause(path.text(), content, /* hasApi= */ true));
+        .contentsFor(writtenPaths())
+        .forEach((path, content) ->
+            draft.assignToPause(path.text(), content, /* isWritableByApi= */ true));
     for (PlannedIdentities each : identities) {
       each.assignToPause(draft, older);
     }
@@ -141,7 +142,8 @@ record RecoverySteps(
   private WriteStep repairStep(WantedWrite.Repair repair) {
     FullPath path = repair.item().path();
     PlannedChange change =
-        Repairs.describe(repair).asChange(path, Optional.empty(), /* pause= */ false);
+        Repairs.differenceOf(repair)
+            .toPlannedChange(path, Optional.empty(), /* needsPause= */ false);
     return Repairs.step(repair, change, request::api);
   }
 
@@ -152,7 +154,7 @@ record RecoverySteps(
   }
 
   private void requireStepForEachWrite(WritePlan plan) {
-    Set<FullPath> pathsWithStep = plan.plan().paths().collect(Collectors.toSet());
+    Set<FullPath> pathsWithStep = plan.plan().changedAndFailedPaths().collect(Collectors.toSet());
     if (!pathsWithStep.containsAll(writtenPaths())) {
       throw new IllegalStateException("A difference has no step that writes it");
     }
@@ -163,18 +165,17 @@ record RecoverySteps(
         .collect(Collectors.toMap(path -> path, path -> draft.differenceOf(path.text())));
   }
 
-  private List<Skip> findSkipped(
-      List<Skip> absent, PauseContent pause, RoleWrites rolesInsteadOfPause)
+  private List<Skip> findSkipped(List<Skip> absentSkips, PauseContent pause, RoleWrites roleWrites)
       throws IOException, InterruptedException {
     List<Skip> skipped = new ArrayList<>(apiPlanner.skipped());
     draft
         .decisions()
         .forEach((key, decision) -> skipped.addAll(decision.skipsAt(PlanDraft.pathOf(key))));
-    skipped.addAll(absent);
+    skipped.addAll(absentSkips);
 
     // Finding obstacles needs a snapshot of the cluster, so it is limited to runs that have one.
     // Other runs rely on refuseMovesThatMayRevokeOperatorToken.
-    boolean writesRecords = !pause.isEmpty() || !rolesInsteadOfPause.isEmpty();
+    boolean writesRecords = !pause.isEmpty() || !roleWrites.isEmpty();
     boolean mustCheckParentTokens = pausePlanner.hasReadCluster() && !movedAuthMethods().isEmpty();
     if (writesRecords || mustCheckParentTokens) {
       skipped.addAll(findObstacles(pause));
@@ -214,7 +215,7 @@ record RecoverySteps(
   private List<Note> notices(List<Note> routeNotices, PauseContent pause) {
     List<Note> notices = new ArrayList<>(routeNotices);
     notices.addAll(apiPlanner.notices(draft));
-    notices.addAll(PlanNotice.ofWholeMounts(pause.mounts()));
+    notices.addAll(PlanNotice.notesForWholeMounts(pause.mounts()));
     if (draft.decisions().values().stream()
         .anyMatch(each -> each.writes() && each.difference().hasRemark(SideEffect.NEW_ID))) {
       notices.add(PlanNotice.NEW_IDS.note());
@@ -226,10 +227,10 @@ record RecoverySteps(
    * Returns the planned changes by their keys in {@code PlanDraft}. A key is the item's path, with
    * a suffix if two items share that path.
    */
-  private Map<String, PlannedChange> describe(PauseContent pause)
+  private Map<String, PlannedChange> plannedChangesByKey(PauseContent pause)
       throws IOException, InterruptedException {
-    Map<FullPath, AccessChange> access =
-        AccessChanges.of(
+    Map<FullPath, AccessChange> accessChanges =
+        AccessChanges.findByPath(
             writtenPaths(), List.of(older), this::policyHoldersIn, pause.secretIdsFrom(older));
     Map<String, PlannedChange> changes = new LinkedHashMap<>();
     for (Map.Entry<String, Decision> each : draft.decisions().entrySet()) {
@@ -245,7 +246,9 @@ record RecoverySteps(
               ? List.of(SideEffect.SHARED_PATH.note())
               : List.of();
       PlannedChange change =
-          decision.difference().asChange(path, Optional.ofNullable(access.get(path)), isInPause);
+          decision
+              .difference()
+              .toPlannedChange(path, Optional.ofNullable(accessChanges.get(path)), isInPause);
       changes.put(key, change.withNotes(notes));
     }
     return changes;
@@ -268,9 +271,10 @@ record RecoverySteps(
     // the command's own token.
     Predicate<NamespacedMount> losesTokens =
         method -> draft.writes(older.byUuid(method.uuid()).orElse(method).pathText());
-    CurrentCluster cluster = pausePlanner.current();
-    OperatorTokenCheck token = new OperatorTokenCheck(cluster, content.identities(), losesTokens);
-    return Obstacles.find(older, cluster, content, token, this::isReplaced);
+    CurrentCluster cluster = pausePlanner.currentCluster();
+    OperatorTokenCheck tokenCheck =
+        new OperatorTokenCheck(cluster, content.identityChanges(), losesTokens);
+    return Obstacles.find(older, cluster, content, tokenCheck, this::isReplaced);
   }
 
   private boolean isReplaced(String path) {

@@ -23,7 +23,7 @@ record RequestNormalizer(SnapshotMounts older) {
         typed.api(),
         normalize(typed.selection()),
         normalize(typed.commandLineSelection()),
-        normalize(typed.oldCredentials()),
+        normalize(typed.oldCredentialsSelection()),
         typed.version(),
         typed.options(),
         typed.secretChoice());
@@ -31,24 +31,25 @@ record RequestNormalizer(SnapshotMounts older) {
 
   private Selection normalize(Selection typed) throws IOException {
     List<WantedPath> paths = typed.paths().stream().map(this::normalize).toList();
-    List<String> excluded =
-        typed.excluded().stream().map(path -> normalize(WantedPath.of(path)).path()).toList();
-    Map<String, String> stored =
+    List<String> exclusions =
+        typed.exclusions().stream().map(path -> normalize(WantedPath.of(path)).path()).toList();
+    Map<String, String> storedSpellings =
         new StoredSpellings(older)
             .resolve(
-                Stream.concat(paths.stream().map(WantedPath::path), excluded.stream())
+                Stream.concat(paths.stream().map(WantedPath::path), exclusions.stream())
                     .collect(Collectors.toSet()));
     return new Selection(
         paths.stream()
-            .map(path -> path.withSourcePath(stored.getOrDefault(path.path(), path.path())))
+            .map(
+                path -> path.withSourcePath(storedSpellings.getOrDefault(path.path(), path.path())))
             .toList(),
-        excluded.stream().map(path -> stored.getOrDefault(path, path)).toList());
+        exclusions.stream().map(path -> storedSpellings.getOrDefault(path, path)).toList());
   }
 
   private WantedPath normalize(WantedPath typed) {
     String namespace = older.namespacePathOf(typed.path());
     WantedPath path = typed.normalizedIn(FullPath.namespacePrefix(namespace));
     Optional<NamespacedMount> mount = older.findMountOf(path.path());
-    return mount.isPresent() && Router.isMount(path, mount.get()) ? path.asPrefix() : path;
+    return mount.isPresent() && Router.isMountPath(path, mount.get()) ? path.asPrefix() : path;
   }
 }

@@ -10,10 +10,13 @@ sealed interface Route {
    * The path is recovered through Vault's API, while clients keep working. If the run pauses
    * anyway, because of another path or {@code --exact}, the pause may recover this path instead.
    *
-   * @param mayBeWhole whether such a pause recovers the whole mount, if the mount has been disabled
-   * @param mayBeRecords whether such a pause recovers the items that the API can't write exactly
+   * @param mayPauseForMount whether such a pause recovers the whole mount, if the mount has been
+   *     disabled
+   * @param mayPauseForItems whether such a pause recovers the items that the API can't write
+   *     exactly
    */
-  record Api(NamespacedMount mount, boolean mayBeWhole, boolean mayBeRecords) implements Route {}
+  record Api(NamespacedMount mount, boolean mayPauseForMount, boolean mayPauseForItems)
+      implements Route {}
 
   /** The path is recovered by writing its storage records in a pause. */
   record Records(NamespacedMount mount) implements Route {}

@@ -25,11 +25,11 @@ record StoredSpellings(SnapshotMounts older) {
   Map<String, String> resolve(Collection<String> typedPaths) throws IOException {
     Map<String, String> typedByLowerCase = new HashMap<>();
     Set<NamespacedMount> mounts = new HashSet<>();
-    for (String typed : typedPaths) {
-      Optional<NamespacedMount> mount = older.findMountOf(typed);
-      if (mount.isPresent() && mayHaveOtherSpelling(mount.get(), typed)) {
+    for (String typedPath : typedPaths) {
+      Optional<NamespacedMount> mount = older.findMountOf(typedPath);
+      if (mount.isPresent() && mayHaveOtherSpelling(mount.get(), typedPath)) {
         mounts.add(mount.get());
-        typedByLowerCase.put(typed.toLowerCase(Locale.ROOT), typed);
+        typedByLowerCase.put(typedPath.toLowerCase(Locale.ROOT), typedPath);
       }
     }
 
@@ -38,15 +38,15 @@ record StoredSpellings(SnapshotMounts older) {
     SimilarPaths.scanItems(
         older,
         mounts,
-        (stored, id) -> {
-          for (String spelling : List.of(stored, pathById(stored, id))) {
-            String typed = typedByLowerCase.get(spelling.toLowerCase(Locale.ROOT));
-            if (typed != null) {
-              storedByTyped.put(typed, stored);
+        (storedPath, id) -> {
+          for (String spelling : List.of(storedPath, pathById(storedPath, id))) {
+            String typedPath = typedByLowerCase.get(spelling.toLowerCase(Locale.ROOT));
+            if (typedPath != null) {
+              storedByTyped.put(typedPath, storedPath);
             }
           }
-          if (typedPaths.contains(stored)) {
-            exactMatches.add(stored);
+          if (typedPaths.contains(storedPath)) {
+            exactMatches.add(storedPath);
           }
         });
     storedByTyped.keySet().removeAll(exactMatches);
@@ -56,10 +56,10 @@ record StoredSpellings(SnapshotMounts older) {
   /** Returns an item's path with its ID in place of its name, such as {@code pki/issuer/ID}. */
   private static String pathById(String path, String itemId) {
     String prefix =
-        IdentityPath.byName(path)
-            .map(identity -> identity.mount() + identity.kind() + "/id/")
+        IdentityPath.parseIfByName(path)
+            .map(identity -> identity.mountPath() + identity.kind() + "/id/")
             .orElseGet(() -> path.substring(0, path.lastIndexOf('/') + 1));
-    return prefix + SimilarPaths.nameOf(itemId);
+    return prefix + SimilarPaths.lastSegmentOf(itemId);
   }
 
   /**

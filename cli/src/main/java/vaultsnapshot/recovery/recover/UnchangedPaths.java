@@ -28,21 +28,21 @@ import vaultsnapshot.recovery.write.api.LiveMounts;
  */
 final class UnchangedPaths {
   private final SnapshotMounts older;
-  private final LiveMounts live;
+  private final LiveMounts liveMounts;
 
   /**
    * The paths that the plan lists. The next field holds the same paths and all their parent paths.
    */
-  private final Set<String> listed = new HashSet<>();
+  private final Set<String> listedPaths = new HashSet<>();
 
-  private final Set<String> withPrefixes = new HashSet<>();
+  private final Set<String> listedPathsAndParents = new HashSet<>();
 
   /** The path of each mount in the running cluster, by UUID. */
-  private final Map<String, String> currentPaths = new HashMap<>();
+  private final Map<String, String> mountPathsByUuid = new HashMap<>();
 
-  UnchangedPaths(SnapshotMounts older, LiveMounts live, Plan plan, PathsLeftOut leftOut) {
+  UnchangedPaths(SnapshotMounts older, LiveMounts liveMounts, Plan plan, PathsLeftOut leftOut) {
     this.older = older;
-    this.live = live;
+    this.liveMounts = liveMounts;
     plan.changes().forEach(change -> add(change.path()));
     plan.skipped().stream()
         .filter(skip ->
@@ -55,52 +55,52 @@ final class UnchangedPaths {
   }
 
   private void add(FullPath path) {
-    listed.add(path.text());
-    withPrefixes.addAll(PathPrefixes.selfAndParents(path.text()));
+    listedPaths.add(path.text());
+    listedPathsAndParents.addAll(PathPrefixes.selfAndParents(path.text()));
   }
 
   List<WantedPath> find(RecoveryRequest request) throws IOException, InterruptedException {
-    Set<WantedPath> selected = Set.copyOf(request.selection().paths());
-    List<WantedPath> matching = new ArrayList<>();
+    Set<WantedPath> selectedPaths = Set.copyOf(request.selection().paths());
+    List<WantedPath> unchangedPaths = new ArrayList<>();
     for (WantedPath path : request.commandLineSelection().paths()) {
-      if (selected.contains(path)
+      if (selectedPaths.contains(path)
           && !request.selection().excludes(path.path())
           && !isListed(path)) {
-        matching.add(path);
+        unchangedPaths.add(path);
       }
     }
-    return matching;
+    return unchangedPaths;
   }
 
   private boolean isListed(WantedPath path) throws IOException, InterruptedException {
-    Optional<NamespacedMount> owner = older.findMountOf(path.path());
-    if (owner.isEmpty()
-        || withPrefixes.contains(path.target())
-        || listed.contains(owner.get().pathText())) {
+    Optional<NamespacedMount> owningMount = older.findMountOf(path.path());
+    if (owningMount.isEmpty()
+        || listedPathsAndParents.contains(path.target())
+        || listedPaths.contains(owningMount.get().pathText())) {
       return true;
     }
-    NamespacedMount mount = owner.get();
+    NamespacedMount mount = owningMount.get();
     String name = path.path().substring(mount.pathText().length());
-    if (name.isEmpty() && listed.contains(mount.tuningPath().text())) {
+    if (name.isEmpty() && listedPaths.contains(mount.tuningPath().text())) {
       return true;
     }
     if (!mount.entry().isUserMounted()) {
       // The plan shows a local alias under its entity's path. So an alias counts as listed if the
       // plan lists anything in the identity mount.
-      return listed.contains(path.stripped().path())
-          || (name.startsWith("entity-alias/") && withPrefixes.contains(mount.pathText()));
+      return listedPaths.contains(path.withoutTrailingSlashOrSpace().path())
+          || (name.startsWith("entity-alias/") && listedPathsAndParents.contains(mount.pathText()));
     }
-    WantedPath current = WantedPath.of(currentPathOf(mount) + name);
-    return withPrefixes.contains(current.path())
-        || listed.contains(current.stripped().path())
-        || withPrefixes.contains(RecoverPlanner.storageKeyToApiPath(path, mount).path());
+    WantedPath currentPath = WantedPath.of(currentPathOf(mount) + name);
+    return listedPathsAndParents.contains(currentPath.path())
+        || listedPaths.contains(currentPath.withoutTrailingSlashOrSpace().path())
+        || listedPathsAndParents.contains(RecoverPlanner.storageKeyToApiPath(path, mount).path());
   }
 
   private String currentPathOf(NamespacedMount mount) throws IOException, InterruptedException {
-    String path = currentPaths.get(mount.uuid());
+    String path = mountPathsByUuid.get(mount.uuid());
     if (path == null) {
-      path = live.find(mount).map(LiveMount::fullPath).orElse(mount.pathText());
-      currentPaths.put(mount.uuid(), path);
+      path = liveMounts.find(mount).map(LiveMount::fullPath).orElse(mount.pathText());
+      mountPathsByUuid.put(mount.uuid(), path);
     }
     return path;
   }

@@ -16,25 +16,25 @@ import vaultsnapshot.recovery.restore.check.ClusterComparison;
 public enum BackupPlace {
   NONE,
   LOCAL_FILE,
-  /** The S3 bucket, under the prefix that {@code CLUSTER_NAME} names. */
+  /** The S3 bucket, under the prefix that {@code CLUSTER_NAME_PATTERN} names. */
   FOLDER;
 
   /**
    * Chooses where to store the pre-restore backup.
    *
-   * @param wanted whether the user wants a backup; false with {@code --no-backup}
+   * @param wantsBackup whether the user wants a backup; false with {@code --no-backup}
    * @param prefixBelongsToCluster a check that the S3 prefix belongs to the target cluster (see
    *     {@link #prefixBelongsToCluster}). It is only run if the answer matters
    */
   public static BackupPlace choose(
-      ClusterComparison comparison, boolean wanted, Task<Boolean> prefixBelongsToCluster)
+      ClusterComparison comparison, boolean wantsBackup, Task<Boolean> prefixBelongsToCluster)
       throws IOException, InterruptedException {
-    if (!wanted || comparison.hasNewClusterOption()) {
+    if (!wantsBackup || comparison.hasNewClusterOption()) {
       return NONE;
     }
     // A copy of a cluster can have the original's cluster ID, so the ID can't show whose S3 prefix
     // this is. Use a local file in that case.
-    boolean mayBeCopy = comparison.source() == ClusterComparison.SourceRelation.OTHER_NODES;
+    boolean mayBeCopy = comparison.sourceRelation() == ClusterComparison.SourceRelation.OTHER_NODES;
     if (mayBeCopy || comparison.target().contents().isEmpty()) {
       return LOCAL_FILE;
     }
@@ -45,12 +45,12 @@ public enum BackupPlace {
    * Returns whether the S3 prefix can be assumed to belong to the cluster. It can't if its newest
    * snapshot, not counting pre-restore backups, has another cluster's ID.
    */
-  public static boolean prefixBelongsToCluster(SnapshotCatalog folder, TargetCluster cluster)
+  public static boolean prefixBelongsToCluster(SnapshotCatalog catalog, TargetCluster cluster)
       throws IOException, InterruptedException {
-    for (ListedSnapshot listed : folder.list()) {
-      if (!listed.name().isPreRestoreBackup()) {
-        Optional<String> id = folder.find(listed.name()).flatMap(BucketObject::clusterId);
-        return id.isEmpty() || id.get().equals(cluster.node().clusterId());
+    for (ListedSnapshot listedSnapshot : catalog.list()) {
+      if (!listedSnapshot.name().isPreRestoreBackup()) {
+        Optional<String> id = catalog.find(listedSnapshot.name()).flatMap(BucketObject::clusterId);
+        return id.isEmpty() || id.get().equals(cluster.activeNode().clusterId());
       }
     }
     return true;

@@ -24,44 +24,44 @@ import vaultsnapshot.recovery.tasks.ParallelCalls;
  *
  * @param snapshotRecordCheck the result of decrypting all of the snapshot's records; empty if that
  *     check didn't run
- * @param whySkipped the reason why a check failed although its snapshot was unsealed
+ * @param skipReason the reason why a check failed although its snapshot was unsealed
  */
 public record DamagedRecordsInRestore(
     Optional<RecordCheck> snapshotRecordCheck,
-    KnownDamage inCluster,
+    KnownDamage clusterDamage,
     DroppedLeases droppedLeases,
-    Optional<String> whySkipped) {
+    Optional<String> skipReason) {
   public static final String SKIP_LEASES_OPTION = "--skip-damaged-leases";
 
   public static DamagedRecordsInRestore find(DecryptedSnapshots decrypted, boolean skipsLeases)
       throws IOException, InterruptedException {
-    OptionalChecks ofSnapshot = new OptionalChecks();
-    OptionalChecks ofCluster = new OptionalChecks();
+    OptionalChecks snapshotChecks = new OptionalChecks();
+    OptionalChecks clusterChecks = new OptionalChecks();
     List<RecordCheck> snapshot = new ArrayList<>();
-    List<DamagedRecord> cluster = new ArrayList<>();
+    List<DamagedRecord> damagedClusterRecords = new ArrayList<>();
     ParallelCalls.run(calls -> {
       calls.add(() ->
-          check(decrypted.current(), ofCluster)
-              .map(RecordCheck::damaged)
-              .ifPresent(cluster::addAll));
-      check(decrypted.snapshot(), ofSnapshot).ifPresent(snapshot::add);
+          check(decrypted.targetSnapshot(), clusterChecks)
+              .map(RecordCheck::damagedRecords)
+              .ifPresent(damagedClusterRecords::addAll));
+      check(decrypted.snapshot(), snapshotChecks).ifPresent(snapshot::add);
     });
     if (skipsLeases && snapshot.isEmpty()) {
       throw new ExplainedException(
           "%s requires decrypting the snapshot, which failed. The cluster was not changed. %s"
               .formatted(
                   SKIP_LEASES_OPTION,
-                  ofSnapshot.firstSkipReason().or(decrypted::problem).orElse("")));
+                  snapshotChecks.firstSkipReason().or(decrypted::skipReason).orElse("")));
     }
     List<DamagedRecord> leases =
         skipsLeases
-            ? snapshot.getFirst().damaged().stream().filter(DamagedRecord::isLease).toList()
+            ? snapshot.getFirst().damagedRecords().stream().filter(DamagedRecord::isLease).toList()
             : List.of();
     return new DamagedRecordsInRestore(
         snapshot.stream().findFirst(),
-        new KnownDamage(cluster, true),
+        new KnownDamage(damagedClusterRecords, true),
         new DroppedLeases(leases),
-        ofSnapshot.firstSkipReason().or(ofCluster::firstSkipReason));
+        snapshotChecks.firstSkipReason().or(clusterChecks::firstSkipReason));
   }
 
   private static Optional<RecordCheck> check(Optional<OpenSnapshot> snapshot, OptionalChecks checks)
@@ -71,8 +71,9 @@ public record DamagedRecordsInRestore(
         : checks.attempt(() -> RecordCheck.of(snapshot.get()));
   }
 
-  public KnownDamage inSnapshot() {
-    return new KnownDamage(snapshotRecordCheck.map(RecordCheck::damaged).orElse(List.of()), false);
+  public KnownDamage snapshotDamage() {
+    return new KnownDamage(
+        snapshotRecordCheck.map(RecordCheck::damagedRecords).orElse(List.of()), false);
   }
 
   /**
@@ -84,17 +85,20 @@ public record DamagedRecordsInRestore(
         decrypted.snapshot().isEmpty()
             ? Optional.empty()
             : Optional.of(
-                inSnapshot().hideIn(droppedLeases.removeFrom(decrypted.snapshot().get())));
+                snapshotDamage()
+                    .viewWithoutDamage(droppedLeases.removeFrom(decrypted.snapshot().get())));
     // Also remove the target's damaged leases with their tokens. A rewritten snapshot keeps the
     // target's root tokens, and a root token without its lease would never expire.
-    DroppedLeases ofTarget =
-        new DroppedLeases(inCluster.records().stream().filter(DamagedRecord::isLease).toList());
+    DroppedLeases targetDroppedLeases =
+        new DroppedLeases(clusterDamage.records().stream().filter(DamagedRecord::isLease).toList());
     Optional<OpenSnapshot> target =
-        decrypted.current().isEmpty()
+        decrypted.targetSnapshot().isEmpty()
             ? Optional.empty()
-            : Optional.of(inCluster.hideIn(ofTarget.removeFrom(decrypted.current().get())));
+            : Optional.of(
+                clusterDamage.viewWithoutDamage(
+                    targetDroppedLeases.removeFrom(decrypted.targetSnapshot().get())));
     return new DecryptedSnapshots(
-        source, target, decrypted.provenance(), decrypted.problem().or(() -> whySkipped));
+        source, target, decrypted.provenance(), decrypted.skipReason().or(() -> skipReason));
   }
 
   /**
@@ -102,68 +106,68 @@ public record DamagedRecordsInRestore(
    * them. Dropping any other record could grant access: a missing policy loses its denials, and a
    * missing entity lets a disabled user log in.
    *
-   * @param readable the result of {@link #withoutDamagedRecords}
+   * @param readableSnapshots the result of {@link #withoutDamagedRecords}
    */
-  public PlainRestore dropDamagedLeasesFrom(PlainRestore plain, DecryptedSnapshots readable)
-      throws IOException {
+  public PlainRestore dropDamagedLeasesFrom(
+      PlainRestore plainRestore, DecryptedSnapshots readableSnapshots) throws IOException {
     if (droppedLeases.leases().isEmpty()) {
-      return plain;
+      return plainRestore;
     }
-    OpenSnapshot source = readable.snapshot().orElseThrow();
+    OpenSnapshot source = readableSnapshots.snapshot().orElseThrow();
     // Removing leases means sealing new checksums, which would make a forged snapshot look
     // authentic. So refuse a snapshot that isn't verified.
     if (!source.isAuthentic()) {
       throw new ExplainedException(
           "The CLI won't remove leases from this snapshot, because it can't be checked for tampering. The cluster was not changed. Restore an older snapshot.");
     }
-    RewrittenArchive archive = DroppedLeases.archiveOf(source);
+    RewrittenArchive archive = DroppedLeases.restorableArchiveOf(source);
     return new PlainRestore(
-        plain.incomingSnapshot(),
+        plainRestore.incomingSnapshot(),
         archive::open,
         archive.sizeBytes(),
-        plain.report(),
-        plain.keepsRecoveryKeys());
+        plainRestore.report(),
+        plainRestore.keepsRecoveryKeys());
   }
 
   /**
    * Returns the result without its failures for policies whose records were damaged in the
    * snapshot. The plan listed that damage, and the user accepted it.
    */
-  public RestoreResult excuseKnownDamageIn(RestoreResult result) {
+  public RestoreResult withoutAcceptedFailures(RestoreResult result) {
     Set<String> paths =
-        inSnapshot().records().stream().map(DamagedRecord::path).collect(Collectors.toSet());
+        snapshotDamage().records().stream().map(DamagedRecord::path).collect(Collectors.toSet());
     return new RestoreResult(
-        result.sealed(),
+        result.isSealed(),
         result.nodesToRestart(),
-        result.pause(),
-        result.mounts(),
-        result.policies().without(paths));
+        result.pauseState(),
+        result.mountCheck(),
+        result.policyCheck().withoutPolicies(paths));
   }
 
   /**
    * Refuses the restore if it would send a damaged record that can leave the cluster sealed.
    *
-   * @param carriesRecord tests whether the uploaded archive includes the snapshot's record with a
-   *     given storage key
+   * @param isRecordUploaded tests whether the uploaded archive includes the snapshot's record with
+   *     a given storage key
    */
-  public void requireSafe(Predicate<String> carriesRecord) throws DamagedArchiveException {
-    List<DamagedRecord> sent =
-        inSnapshot().recordsThatMayBlockUnseal().stream()
-            .filter(record -> carriesRecord.test(record.key()))
+  public void requireSafe(Predicate<String> isRecordUploaded) throws DamagedArchiveException {
+    List<DamagedRecord> riskyRecords =
+        snapshotDamage().recordsThatMayBlockUnseal().stream()
+            .filter(record -> isRecordUploaded.test(record.key()))
             .filter(record -> !record.isLease() || droppedLeases.leases().isEmpty())
             .toList();
-    if (sent.isEmpty()) {
+    if (riskyRecords.isEmpty()) {
       return;
     }
     String alternative =
-        sent.stream().allMatch(DamagedRecord::isLease)
+        riskyRecords.stream().allMatch(DamagedRecord::isLease)
             ? ", or add %s to restore this one without these leases".formatted(SKIP_LEASES_OPTION)
             : "";
-    throw DamagedArchiveException.withDamagedRecords(
+    throw DamagedArchiveException.forDamagedRecords(
         "%s can't be decrypted, which could leave the cluster sealed, even after a restart:\n%s\nThe cluster was not changed. Restore an older snapshot%s (%s)."
             .formatted(
-                Amounts.count(sent.size(), "record"),
-                DamagedRecord.formatList(sent),
+                Amounts.count(riskyRecords.size(), "record"),
+                DamagedRecord.formatList(riskyRecords),
                 alternative,
                 KnownDamage.MANUAL_PAGE));
   }

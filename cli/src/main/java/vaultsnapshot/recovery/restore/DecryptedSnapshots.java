@@ -9,17 +9,17 @@ import vaultsnapshot.recovery.snapshot.origin.Provenance;
  * needs no keys, so either one can be missing.
  *
  * @param snapshot the snapshot to restore
- * @param current a fresh snapshot of the target cluster
+ * @param targetSnapshot a fresh snapshot of the target cluster
  * @param provenance whose the snapshot is; empty unless both are decrypted
- * @param problem the reason why a snapshot that the plan could use is missing or wasn't checked
+ * @param skipReason the reason why a snapshot that the plan could use is missing or wasn't checked
  */
 public record DecryptedSnapshots(
     Optional<OpenSnapshot> snapshot,
-    Optional<OpenSnapshot> current,
+    Optional<OpenSnapshot> targetSnapshot,
     Optional<Provenance> provenance,
-    Optional<String> problem) {
+    Optional<String> skipReason) {
 
-  public static DecryptedSnapshots both(
+  public static DecryptedSnapshots ofBoth(
       OpenSnapshot snapshot, OpenSnapshot current, Provenance provenance) {
     return new DecryptedSnapshots(
         Optional.of(provenance.isAuthentic() ? snapshot.asAuthentic() : snapshot),
@@ -28,8 +28,8 @@ public record DecryptedSnapshots(
         Optional.empty());
   }
 
-  public static DecryptedSnapshots withoutCluster(
-      Optional<OpenSnapshot> snapshot, Optional<String> problem) {
-    return new DecryptedSnapshots(snapshot, Optional.empty(), Optional.empty(), problem);
+  public static DecryptedSnapshots withoutTargetSnapshot(
+      Optional<OpenSnapshot> snapshot, Optional<String> skipReason) {
+    return new DecryptedSnapshots(snapshot, Optional.empty(), Optional.empty(), skipReason);
   }
 }

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  */
 public final class DiskSync {
   /** EIO, ENOSPC and EDQUOT mean that the data wasn't stored. Java gives only their texts. */
-  private static final Pattern FAILED_WRITE =
+  private static final Pattern WRITE_FAILURE_PATTERN =
       Pattern.compile("(?i)Input/output error|I/O error|No space left|quota exceeded");
 
   private DiskSync() {}
@@ -30,26 +30,26 @@ public final class DiskSync {
     } catch (ClosedByInterruptException interrupted) {
       throw interrupted;
     } catch (IOException failure) {
-      if (FAILED_WRITE.matcher(String.valueOf(failure.getMessage())).find()) {
+      if (WRITE_FAILURE_PATTERN.matcher(String.valueOf(failure.getMessage())).find()) {
         throw failure;
       }
     }
-    syncDirectory(file.toAbsolutePath().resolveSibling(""));
+    trySyncDirectory(file.toAbsolutePath().resolveSibling(""));
   }
 
   /** Tries to sync a directory, which stores the names of its new and renamed files. */
-  public static void syncDirectory(Path directory) {
+  public static void trySyncDirectory(Path directory) {
     try {
       force(directory, StandardOpenOption.READ);
-    } catch (IOException refused) {
+    } catch (IOException syncNotPossible) {
       // The directory can be writable but not readable, or on a file system that syncs only files.
     }
   }
 
   /** Tries to sync every directory above a new one, because they can be new too. */
-  public static void syncAncestorsOf(Path directory) {
-    for (Path each = directory.getParent(); each != null; each = each.getParent()) {
-      syncDirectory(each);
+  public static void trySyncAncestorsOf(Path directory) {
+    for (Path ancestor = directory.getParent(); ancestor != null; ancestor = ancestor.getParent()) {
+      trySyncDirectory(ancestor);
     }
   }
 

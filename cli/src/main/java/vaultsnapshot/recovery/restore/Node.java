@@ -20,11 +20,12 @@ public record Node(String id, String raftAddress, URI address, boolean sharesAdd
   /** Returns the nodes of a cluster. The active one is the last. */
   static List<Node> allOf(TargetCluster target, List<RaftPeer> peers) {
     return peers.stream()
-        .sorted(Comparator.comparing(peer -> !target.standbys().containsKey(peer.nodeId())))
+        .sorted(Comparator.comparing(peer -> !target.standbyAddresses().containsKey(peer.nodeId())))
         .map(peer -> {
-          URI address = target.standbys().getOrDefault(peer.nodeId(), target.address());
-          boolean shared = Collections.frequency(target.addresses(), address) > 1;
-          return new Node(peer.nodeId(), peer.address(), address, shared);
+          URI address =
+              target.standbyAddresses().getOrDefault(peer.nodeId(), target.advertisedAddress());
+          boolean isAddressShared = Collections.frequency(target.addresses(), address) > 1;
+          return new Node(peer.nodeId(), peer.address(), address, isAddressShared);
         })
         .toList();
   }

@@ -19,21 +19,22 @@ import vaultsnapshot.recovery.snapshot.edit.RootTokens;
  * nor recovery keys to keep.
  *
  * @param keepsRootTokens whether the target cluster has root tokens, and they stay valid
- * @param keptRootTokens the target cluster's root tokens that stay valid although the snapshot
- *     doesn't have them, the oldest first
+ * @param carriedOverRootTokens the target cluster's root tokens that stay valid although the
+ *     snapshot doesn't have them, the oldest first
  * @param operatorAccessor the accessor of the CLI's own token, if known
- * @param keepsKeys whether the target cluster has unseal or recovery keys, and they stay valid
- * @param invalidatesToken whether the restore invalidates the CLI's own token
- * @param logins descriptions of the snapshot's auth methods and root tokens; empty unless the
+ * @param keepsUnsealOrRecoveryKeys whether the target cluster has unseal or recovery keys, and they
+ *     stay valid
+ * @param invalidatesOperatorToken whether the restore invalidates the CLI's own token
+ * @param loginMethods descriptions of the snapshot's auth methods and root tokens; empty unless the
  *     restore invalidates the CLI's token and the snapshot is decrypted
  */
 public record OperatorLogin(
     boolean keepsRootTokens,
-    List<RootTokens.Token> keptRootTokens,
+    List<RootTokens.Token> carriedOverRootTokens,
     Optional<String> operatorAccessor,
-    boolean keepsKeys,
-    boolean invalidatesToken,
-    Optional<List<String>> logins) {
+    boolean keepsUnsealOrRecoveryKeys,
+    boolean invalidatesOperatorToken,
+    Optional<List<String>> loginMethods) {
 
   /**
    * Works out which tokens and unseal or recovery keys will work after the restore.
@@ -48,40 +49,47 @@ public record OperatorLogin(
       SnapshotCredentials credentials)
       throws IOException {
     Optional<String> operatorAccessor = token.flatMap(TokenStatus::accessor);
-    boolean tokenEnds =
+    boolean isTokenInvalidated =
         token.isPresent()
             && !isKeptRootToken(token.get(), payload)
-            && !credentials.hasValid(token.get());
-    Optional<List<String>> logins = tokenEnds ? credentials.listLogins() : Optional.empty();
+            && !credentials.isValidAfterRestore(token.get());
+    Optional<List<String>> logins =
+        isTokenInvalidated ? credentials.describeLoginMethods() : Optional.empty();
 
     // The target cluster keeps its unseal or recovery keys and its root tokens only if the snapshot
     // is rewritten for it.
     if (!(payload instanceof RewrittenRestore rewritten)) {
-      return new OperatorLogin(false, List.of(), operatorAccessor, false, tokenEnds, logins);
+      return new OperatorLogin(
+          false, List.of(), operatorAccessor, false, isTokenInvalidated, logins);
     }
     Collection<RootTokens.Token> rootTokens = rewritten.rootTokens().tokens();
-    List<RootTokens.Token> carriedOver =
+    List<RootTokens.Token> carriedOverTokens =
         rootTokens.isEmpty()
             ? List.of()
-            : missingIn(decrypted.snapshot().orElseThrow(), rootTokens);
+            : tokensMissingFrom(decrypted.snapshot().orElseThrow(), rootTokens);
     boolean keepsKeys =
         decrypted
-            .current()
+            .targetSnapshot()
             .filter(current -> comparison.target().seal().isShamir() || hasRecoveryKeys(current))
             .isPresent();
     return new OperatorLogin(
-        !rootTokens.isEmpty(), carriedOver, operatorAccessor, keepsKeys, tokenEnds, logins);
+        !rootTokens.isEmpty(),
+        carriedOverTokens,
+        operatorAccessor,
+        keepsKeys,
+        isTokenInvalidated,
+        logins);
   }
 
   private static boolean isKeptRootToken(TokenStatus token, RestorePayload payload) {
     return payload instanceof RewrittenRestore && token.policies().equals(List.of("root"));
   }
 
-  private static List<RootTokens.Token> missingIn(
+  private static List<RootTokens.Token> tokensMissingFrom(
       OpenSnapshot snapshot, Collection<RootTokens.Token> tokens) throws IOException {
-    Set<RootTokens.Token> known = Set.copyOf(RootTokens.findAll(snapshot).values());
+    Set<RootTokens.Token> snapshotTokens = Set.copyOf(RootTokens.findAll(snapshot).values());
     return tokens.stream()
-        .filter(token -> !known.contains(token))
+        .filter(token -> !snapshotTokens.contains(token))
         .sorted(Comparator.comparing(RootTokens.Token::createdAt))
         .toList();
   }

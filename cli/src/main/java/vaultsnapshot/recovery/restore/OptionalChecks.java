@@ -11,7 +11,7 @@ import vaultsnapshot.recovery.snapshot.edit.UnknownContent;
 
 /** Runs the checks that a restore can do without, and remembers why some have failed. */
 public final class OptionalChecks {
-  private final List<String> reasons = new ArrayList<>();
+  private final List<String> skipReasons = new ArrayList<>();
 
   /**
    * Runs an optional check, and returns its result. If the check fails, this records the reason and
@@ -23,7 +23,7 @@ public final class OptionalChecks {
     try {
       return Optional.of(check.run());
     } catch (IOException | RuntimeException | OutOfMemoryError failure) {
-      return skip(failure);
+      return recordSkipOrRethrow(failure);
     }
   }
 
@@ -34,22 +34,23 @@ public final class OptionalChecks {
   public <T> Optional<T> attemptOnSnapshot(Task<T> check) throws IOException, InterruptedException {
     try {
       return Optional.of(check.run());
-    } catch (DamagedArchiveException changed) {
-      throw changed;
+    } catch (DamagedArchiveException damage) {
+      throw damage;
     } catch (IOException | RuntimeException | OutOfMemoryError failure) {
-      return skip(failure);
+      return recordSkipOrRethrow(failure);
     }
   }
 
-  private <T> Optional<T> skip(Throwable failure)
+  private <T> Optional<T> recordSkipOrRethrow(Throwable failure)
       throws UnknownContent.Refusal, InterruptedException {
     switch (failure) {
       // The check found that the snapshot needs a rewrite, and the CLI refused to rewrite it. Don't
       // continue, because no node would become active with the unchanged snapshot.
       case UnknownContent.Refusal refusal -> throw refusal;
-      case IOException explained -> add(Failures.message(explained));
+      case IOException ioFailure -> addSkipReason(Failures.message(ioFailure));
       // Report only the exception's class, because a parser's message can quote a secret.
-      default -> add("A check failed with %s.".formatted(failure.getClass().getSimpleName()));
+      default ->
+          addSkipReason("A check failed with %s.".formatted(failure.getClass().getSimpleName()));
     }
     if (Thread.interrupted()) {
       throw new InterruptedException();
@@ -57,12 +58,12 @@ public final class OptionalChecks {
     return Optional.empty();
   }
 
-  public void add(String reason) {
-    reasons.add(reason);
+  public void addSkipReason(String reason) {
+    skipReasons.add(reason);
   }
 
   /** Returns the reason for the first skipped check. Later failures usually have the same cause. */
   public Optional<String> firstSkipReason() {
-    return reasons.stream().findFirst();
+    return skipReasons.stream().findFirst();
   }
 }

@@ -26,7 +26,7 @@ import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
  */
 public record PlainRestore(
     IncomingSnapshot.Unchanged incomingSnapshot,
-    Task<InputStream> snapshot,
+    Task<InputStream> archiveOpener,
     long sizeBytes,
     RewriteReport report,
     boolean keepsRecoveryKeys,
@@ -35,16 +35,17 @@ public record PlainRestore(
 
   public PlainRestore(
       IncomingSnapshot.Unchanged incomingSnapshot,
-      Task<InputStream> snapshot,
+      Task<InputStream> archiveOpener,
       long sizeBytes,
       RewriteReport report,
       boolean keepsRecoveryKeys) {
-    this(incomingSnapshot, snapshot, sizeBytes, report, keepsRecoveryKeys, List.of());
+    this(incomingSnapshot, archiveOpener, sizeBytes, report, keepsRecoveryKeys, List.of());
   }
 
   /** Returns this restore with the cluster's unseal keys. The caller zeroes them afterwards. */
   public PlainRestore withUnsealKeys(List<byte[]> keys) {
-    return new PlainRestore(incomingSnapshot, snapshot, sizeBytes, report, keepsRecoveryKeys, keys);
+    return new PlainRestore(
+        incomingSnapshot, archiveOpener, sizeBytes, report, keepsRecoveryKeys, keys);
   }
 
   /**
@@ -52,44 +53,53 @@ public record PlainRestore(
    * server's configuration file, and with the cluster's current recovery keys if possible.
    */
   PlainRestore withoutConflictsWith(
-      ConfigFileDeclarations declared,
-      OpenSnapshot decrypted,
-      Optional<OpenSnapshot> current,
+      ConfigFileDeclarations declarations,
+      OpenSnapshot decryptedSnapshot,
+      Optional<OpenSnapshot> targetSnapshot,
       OptionalChecks checks)
       throws IOException {
-    if (current.isPresent() && incomingSnapshot.comparison().mayHaveOtherRecoveryKeys()) {
+    if (targetSnapshot.isPresent() && incomingSnapshot.comparison().mayHaveOtherRecoveryKeys()) {
       try {
-        return with(declared.removeConflicts(decrypted, current), /* keepsKeys= */ true);
+        return withConflictRemoval(
+            declarations.removeConflicts(decryptedSnapshot, targetSnapshot), /* keepsKeys= */ true);
       } catch (ExplainedException failure) {
         // The plan warns about the recovery keys. The conflicts must still be removed.
-        checks.add(failure.getMessage());
+        checks.addSkipReason(failure.getMessage());
       }
     }
-    return with(declared.removeConflicts(decrypted, Optional.empty()), /* keepsKeys= */ false);
+    return withConflictRemoval(
+        declarations.removeConflicts(decryptedSnapshot, Optional.empty()), /* keepsKeys= */ false);
   }
 
-  private PlainRestore with(ConfigFileDeclarations.WithoutConflicts fitted, boolean keepsKeys)
+  private PlainRestore withConflictRemoval(
+      ConfigFileDeclarations.ConflictRemoval conflictRemoval, boolean keepsKeys)
       throws IOException {
-    if (fitted.archive().isEmpty()) {
+    if (conflictRemoval.archive().isEmpty()) {
       return new PlainRestore(
-          incomingSnapshot, snapshot, sizeBytes, fitted.report(), keepsKeys, unsealKeys);
+          incomingSnapshot,
+          archiveOpener,
+          sizeBytes,
+          conflictRemoval.report(),
+          keepsKeys,
+          unsealKeys);
     }
-    RewrittenArchive archive = fitted.archive().get();
+    RewrittenArchive archive = conflictRemoval.archive().get();
     return new PlainRestore(
         incomingSnapshot,
         archive::open,
         archive.sizeBytes(),
-        fitted.report(),
+        conflictRemoval.report(),
         keepsKeys,
         unsealKeys);
   }
 
   @Override
-  public void run(Restore restore, IoRunnable beforeEnd) throws IOException, InterruptedException {
+  public void run(Restore restore, IoRunnable beforeLastBytes)
+      throws IOException, InterruptedException {
     ClusterComparison comparison = incomingSnapshot.comparison();
-    restore.apply(snapshot, sizeBytes, comparison.hasNewClusterOption(), beforeEnd);
+    restore.apply(archiveOpener, sizeBytes, comparison.hasNewClusterOption(), beforeLastBytes);
     if (!comparison.mayEndSealed()) {
-      restore.unseal(unsealKeys);
+      restore.unsealIfSelfSealed(unsealKeys);
     }
   }
 }

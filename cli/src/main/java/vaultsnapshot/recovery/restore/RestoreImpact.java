@@ -26,9 +26,9 @@ import vaultsnapshot.vault.DataApi;
  * @param consequences the effects on clients and external systems; empty if the snapshot isn't
  *     decrypted, and with {@code --copy}, because a copy doesn't affect them
  * @param isAuthentic whether the CLI has verified that the snapshot wasn't tampered with
- * @param backupIsNewer whether the pre-restore backup will count as data of a newer version than
- *     the restored cluster's, which limits what {@code recover} can copy from it
- * @param whySkipped the reason why some checks didn't run
+ * @param backupHasNewerVersion whether the pre-restore backup will count as data of a newer version
+ *     than the restored cluster's, which limits what {@code recover} can copy from it
+ * @param skipReason the reason why some checks didn't run
  */
 public record RestoreImpact(
     RestorePayload payload,
@@ -36,10 +36,10 @@ public record RestoreImpact(
     boolean removesDeclarationConflicts,
     Optional<Consequences> consequences,
     Optional<OperatorLogin> operatorLogin,
-    SettingsImpact settings,
+    SettingsImpact settingsImpact,
     boolean isAuthentic,
-    boolean backupIsNewer,
-    Optional<String> whySkipped) {
+    boolean backupHasNewerVersion,
+    Optional<String> skipReason) {
 
   /**
    * Runs the checks that are possible with the decrypted snapshots in {@code decrypted}.
@@ -56,39 +56,47 @@ public record RestoreImpact(
       Instant now)
       throws IOException, InterruptedException {
     OptionalChecks checks = new OptionalChecks();
-    decrypted.problem().ifPresent(checks::add);
-    Optional<ConfigFileDeclarations> declared =
+    decrypted.skipReason().ifPresent(checks::addSkipReason);
+    Optional<ConfigFileDeclarations> targetDeclarations =
         checks
-            .attempt(() -> DeclaredInCluster.read(api, comparison.target(), decrypted.current()))
+            .attempt(
+                () -> DeclarationsReader.read(api, comparison.target(), decrypted.targetSnapshot()))
             .flatMap(found -> found);
-    Optional<RestorePayload> fitted =
-        withoutDeclarationConflicts(payload, declared, decrypted, checks);
+    Optional<RestorePayload> conflictFreePayload =
+        withoutDeclarationConflicts(payload, targetDeclarations, decrypted, checks);
     Optional<Consequences> consequences = Optional.empty();
     if (decrypted.snapshot().isPresent() && sourceState != SourceClusterState.RUNS) {
-      Optional<OpenSnapshot> current =
-          comparison.source() == ClusterComparison.SourceRelation.OTHER_CLUSTER
+      Optional<OpenSnapshot> targetSnapshot =
+          comparison.sourceRelation() == ClusterComparison.SourceRelation.OTHER_CLUSTER
               ? Optional.empty()
-              : decrypted.current();
+              : decrypted.targetSnapshot();
       consequences =
-          checks.attempt(() -> Consequences.of(decrypted.snapshot().get(), current, now));
+          checks.attempt(() -> Consequences.of(decrypted.snapshot().get(), targetSnapshot, now));
     }
     Optional<TokenStatus> token =
-        Optional.of(api.lookUpToken()).filter(own -> !own.equals(TokenStatus.UNKNOWN));
-    List<Lease> expiring = consequences.map(found -> found.leases().expiring()).orElse(List.of());
+        Optional.of(api.lookUpToken())
+            .filter(tokenStatus -> !tokenStatus.equals(TokenStatus.UNKNOWN));
+    List<Lease> expiringLeases =
+        consequences.map(found -> found.leaseChanges().expiringLeases()).orElse(List.of());
     SnapshotCredentials credentials =
         new SnapshotCredentials(
-            decrypted.snapshot(), comparison.source(), sourceState, takenAt, expiring);
-    Optional<OperatorLogin> access =
+            decrypted.snapshot(),
+            comparison.sourceRelation(),
+            sourceState,
+            takenAt,
+            expiringLeases);
+    Optional<OperatorLogin> login =
         checks.attempt(() -> OperatorLogin.of(comparison, payload, decrypted, token, credentials));
     return new RestoreImpact(
-        fitted.orElse(payload),
-        declared,
-        fitted.isPresent(),
+        conflictFreePayload.orElse(payload),
+        targetDeclarations,
+        conflictFreePayload.isPresent(),
         consequences,
-        access,
-        SettingsImpact.compare(comparison, sourceState, fitted.orElse(payload), decrypted, checks),
+        login,
+        SettingsImpact.compare(
+            comparison, sourceState, conflictFreePayload.orElse(payload), decrypted, checks),
         decrypted.snapshot().filter(OpenSnapshot::isAuthentic).isPresent(),
-        checks.attempt(() -> backupIsNewer(comparison, decrypted)).orElse(false),
+        checks.attempt(() -> backupHasNewerVersion(comparison, decrypted)).orElse(false),
         checks.firstSkipReason());
   }
 
@@ -96,14 +104,14 @@ public record RestoreImpact(
    * After an older version is reinstalled, the data still records the newer one. So does the
    * restored cluster, if the snapshot is from after that upgrade too.
    */
-  private static boolean backupIsNewer(ClusterComparison comparison, DecryptedSnapshots decrypted)
-      throws IOException {
-    if (decrypted.current().isEmpty() || decrypted.snapshot().isEmpty()) {
+  private static boolean backupHasNewerVersion(
+      ClusterComparison comparison, DecryptedSnapshots decrypted) throws IOException {
+    if (decrypted.targetSnapshot().isEmpty() || decrypted.snapshot().isEmpty()) {
       return false;
     }
-    ServerVersion recorded = ServerVersion.of(decrypted.current().get());
-    return comparison.target().version().isOlderThan(recorded)
-        && ServerVersion.of(decrypted.snapshot().get()).isOlderThan(recorded);
+    ServerVersion recordedVersion = ServerVersion.of(decrypted.targetSnapshot().get());
+    return comparison.target().version().isOlderThan(recordedVersion)
+        && ServerVersion.of(decrypted.snapshot().get()).isOlderThan(recordedVersion);
   }
 
   private static Optional<RestorePayload> withoutDeclarationConflicts(
@@ -122,25 +130,25 @@ public record RestoreImpact(
     // Removing audit devices or plugins means sealing new checksums, which would make a forged
     // snapshot look authentic. So leave an unverified snapshot unchanged.
     if (!snapshot.get().isAuthentic()) {
-      checks.add(
+      checks.addSkipReason(
           "The CLI normally removes audit devices and plugins that conflict with the server's configuration file. It won't do so here, because the snapshot can't be checked for tampering.");
       return Optional.empty();
     }
     return checks.attempt(() ->
         plain.withoutConflictsWith(
-            declarations.get(), snapshot.get(), decrypted.current(), checks));
+            declarations.get(), snapshot.get(), decrypted.targetSnapshot(), checks));
   }
 
   /** Returns whether the snapshot was compared with the cluster's current data. */
-  public boolean isCompared() {
-    return consequences.filter(Consequences::isCompared).isPresent();
+  public boolean isComparedWithTarget() {
+    return consequences.filter(Consequences::isComparedWithTarget).isPresent();
   }
 
   /**
    * Returns whether the snapshot may conflict with the audit devices or plugins in the
    * configuration file, which would keep every node from becoming active.
    */
-  public boolean mayContradictDeclarations() {
+  public boolean mayConflictWithDeclarations() {
     return !removesDeclarationConflicts
         && declarations.filter(ConfigFileDeclarations::isEmpty).isEmpty();
   }

@@ -18,21 +18,21 @@ public enum RestoreMethod {
   /**
    * Chooses the method from what is known before the user is asked anything.
    *
-   * @param mayUseKey tests whether the user's credentials can decrypt with a seal's external key,
-   *     such as a KMS key
+   * @param canUseSealKey tests whether the user's credentials can decrypt with a seal's external
+   *     key, such as a KMS key
    */
   public static RestoreMethod choose(
-      ClusterComparison comparison, SourceClusterState sourceState, Predicate<Seal> mayUseKey) {
+      ClusterComparison comparison, SourceClusterState sourceState, Predicate<Seal> canUseSealKey) {
     if (comparison.needsRewriting() || PLAIN.rewrittenIfCopy(sourceState) == REWRITTEN) {
       return REWRITTEN;
     }
     if (comparison.hasNewClusterOption()
-        || comparison.source() == ClusterComparison.SourceRelation.TARGET) {
+        || comparison.sourceRelation() == ClusterComparison.SourceRelation.TARGET) {
       return PLAIN;
     }
     // Another cluster with the same KMS key would accept the snapshot unchanged, but lose its root
     // tokens. So prefer rewriting, and send it unchanged only if the user may not use the KMS key.
-    return mayUseKey.test(comparison.snapshotOrigin().seal()) ? REWRITTEN : PLAIN;
+    return canUseSealKey.test(comparison.snapshotOrigin().seal()) ? REWRITTEN : PLAIN;
   }
 
   /**

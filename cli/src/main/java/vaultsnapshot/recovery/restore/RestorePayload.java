@@ -23,8 +23,8 @@ public interface RestorePayload {
   /**
    * Replaces the cluster's data, and waits until the cluster has applied it.
    *
-   * @param beforeEnd a callback that runs before the last bytes are sent. If it fails, nothing is
-   *     restored. See {@link Restore#apply}
+   * @param beforeLastBytes a callback that runs before the last bytes are sent. If it fails,
+   *     nothing is restored. See {@link Restore#apply}
    */
-  void run(Restore restore, IoRunnable beforeEnd) throws IOException, InterruptedException;
+  void run(Restore restore, IoRunnable beforeLastBytes) throws IOException, InterruptedException;
 }

@@ -8,24 +8,24 @@ import vaultsnapshot.recovery.cluster.PolicyCheck;
 /**
  * What a restore has done.
  *
- * @param sealed whether the node has sealed itself, so that nothing could be checked
+ * @param isSealed whether the node has sealed itself, so that nothing could be checked
  * @param nodesToRestart the nodes that need a restart, in the order in which to restart them
- * @param pause whether clients are still paused, which can happen if the snapshot was taken during
- *     a pause
+ * @param pauseState whether clients are still paused, which can happen if the snapshot was taken
+ *     during a pause
  */
 public record RestoreResult(
-    boolean sealed,
+    boolean isSealed,
     List<Node> nodesToRestart,
-    PauseState pause,
-    MountCheck mounts,
-    PolicyCheck policies) {
+    PauseState pauseState,
+    MountCheck mountCheck,
+    PolicyCheck policyCheck) {
   /**
    * Returns false if the checks after the restore found that clients may still be paused, or that a
    * mount or policy doesn't work.
    */
   public boolean isUsable() {
-    return !pause.mayBePaused()
-        && mounts.errorsByMount().isEmpty()
-        && policies.errorsByPolicy().isEmpty();
+    return !pauseState.mayBePaused()
+        && mountCheck.errorsByMount().isEmpty()
+        && policyCheck.errorsByPolicy().isEmpty();
   }
 }

@@ -55,8 +55,9 @@ public record RewrittenRestore(
   }
 
   @Override
-  public void run(Restore restore, IoRunnable beforeEnd) throws IOException, InterruptedException {
-    restore.apply(archive::open, sizeBytes, false, beforeEnd);
-    restore.unseal(incomingSnapshot.fresh().unsealKeys());
+  public void run(Restore restore, IoRunnable beforeLastBytes)
+      throws IOException, InterruptedException {
+    restore.apply(archive::open, sizeBytes, false, beforeLastBytes);
+    restore.unsealIfSelfSealed(incomingSnapshot.targetSnapshot().unsealKeys());
   }
 }

@@ -18,12 +18,15 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
 /**
  * How a restore affects the cluster's own keys, audit devices and autopilot settings.
  *
- * @param revertsRotation whether new writes will use an encryption key that the cluster has retired
- * @param autopilot the source cluster's autopilot settings that a move doesn't bring along, by
- *     their names in the API
+ * @param revertsKeyRotation whether new writes will use an encryption key that the cluster has
+ *     retired
+ * @param lostAutopilotSettings the source cluster's autopilot settings that a move doesn't bring
+ *     along, by their names in the API
  */
 public record SettingsImpact(
-    List<TargetWarning> warnings, boolean revertsRotation, Map<String, String> autopilot) {
+    List<TargetWarning> warnings,
+    boolean revertsKeyRotation,
+    Map<String, String> lostAutopilotSettings) {
 
   static SettingsImpact compare(
       ClusterComparison comparison,
@@ -42,59 +45,65 @@ public record SettingsImpact(
         && comparison.mayHaveOtherRecoveryKeys()) {
       warnings.add(new TargetWarning.OtherRecoveryKeys());
     }
-    Map<String, String> autopilot = new TreeMap<>();
-    if (decrypted.snapshot().isPresent() && decrypted.current().isPresent()) {
+    Map<String, String> lostAutopilotSettings = new TreeMap<>();
+    if (decrypted.snapshot().isPresent() && decrypted.targetSnapshot().isPresent()) {
       OpenSnapshot snapshot = decrypted.snapshot().get();
-      OpenSnapshot current = decrypted.current().get();
+      OpenSnapshot current = decrypted.targetSnapshot().get();
       checks
-          .attempt(() -> AuditDevices.missingIn(snapshot, current))
+          .attempt(() -> AuditDevices.describeMissingIn(snapshot, current))
           .filter(devices -> !devices.isEmpty())
           .map(TargetWarning.LostAuditDevices::new)
           .ifPresent(warnings::add);
       if (payload instanceof RewrittenRestore && !isSameCluster(comparison)) {
-        checks.attempt(() -> Autopilot.differences(snapshot, current)).ifPresent(autopilot::putAll);
+        checks
+            .attempt(() -> Autopilot.differingSettings(snapshot, current))
+            .ifPresent(lostAutopilotSettings::putAll);
       }
     }
     return new SettingsImpact(
-        warnings, isSameCluster(comparison) && wasRotated(comparison, decrypted), autopilot);
+        warnings,
+        isSameCluster(comparison) && wasKeyRotated(comparison, decrypted),
+        lostAutopilotSettings);
   }
 
   private static boolean isSameCluster(ClusterComparison comparison) {
-    return comparison.source() != ClusterComparison.SourceRelation.OTHER_CLUSTER;
+    return comparison.sourceRelation() != ClusterComparison.SourceRelation.OTHER_CLUSTER;
   }
 
-  private static boolean wasRotated(ClusterComparison comparison, DecryptedSnapshots decrypted) {
-    if (decrypted.snapshot().isPresent() && decrypted.current().isPresent()) {
-      Keyring then = decrypted.snapshot().get().keyring();
-      Keyring now = decrypted.current().get().keyring();
+  private static boolean wasKeyRotated(ClusterComparison comparison, DecryptedSnapshots decrypted) {
+    if (decrypted.snapshot().isPresent() && decrypted.targetSnapshot().isPresent()) {
+      Keyring snapshotKeyring = decrypted.snapshot().get().keyring();
+      Keyring currentKeyring = decrypted.targetSnapshot().get().keyring();
       // A copy has unrelated keys, so its rollback reverts no rotation.
-      return !then.contains(now) && then.sharesKeyWith(now);
+      return !snapshotKeyring.hasAllKeysOf(currentKeyring)
+          && snapshotKeyring.sharesKeyWith(currentKeyring);
     }
     int term = comparison.snapshotOrigin().keyFingerprints().term();
     return term > 0 && term < comparison.target().keyFingerprints().term();
   }
 
   private static List<TargetWarning> warningsForCopy(
-      RootTokens.KeptTokens kept, DecryptedSnapshots decrypted, OptionalChecks checks)
+      RootTokens.KeptTokens keptTokens, DecryptedSnapshots decrypted, OptionalChecks checks)
       throws IOException, InterruptedException {
     List<TargetWarning> warnings = new ArrayList<>();
     if (decrypted
-        .current()
+        .targetSnapshot()
         .orElseThrow()
         .keyring()
         .sharesKeyWith(decrypted.snapshot().orElseThrow().keyring())) {
       warnings.add(new TargetWarning.OnceHadSourceKeys());
     }
-    Seal ofSource = decrypted.snapshot().orElseThrow().sealKeys().rootKeySeal();
+    Seal sourceSeal = decrypted.snapshot().orElseThrow().sealKeys().rootKeySeal();
     if (checks
-        .attempt(() -> decrypted.current().orElseThrow().sealKeys().opens(ofSource))
+        .attempt(() ->
+            decrypted.targetSnapshot().orElseThrow().sealKeys().canDecryptMessageOf(sourceSeal))
         .orElse(false)) {
       warnings.add(new TargetWarning.SharedSealKey());
     }
-    if (kept.sharesOperatorToken()) {
+    if (keptTokens.sharesOperatorToken()) {
       warnings.add(new TargetWarning.SharedToken());
     }
-    if (kept.tokens().isEmpty()) {
+    if (keptTokens.tokens().isEmpty()) {
       warnings.add(new TargetWarning.NoRootToken());
     }
     return warnings;

@@ -25,47 +25,47 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
  *
  * @param snapshot the snapshot, if it is decrypted
  * @param takenAt when the snapshot was taken, if known
- * @param expiring the snapshot's tokens and leases that expire as soon as they are restored
+ * @param expiringLeases the snapshot's tokens and leases that expire as soon as they are restored
  */
 record SnapshotCredentials(
     Optional<OpenSnapshot> snapshot,
-    SourceRelation source,
+    SourceRelation sourceRelation,
     SourceClusterState sourceState,
     Optional<Instant> takenAt,
-    List<Lease> expiring) {
+    List<Lease> expiringLeases) {
 
   /**
    * Returns whether a token of the target cluster is also valid in the snapshot, as far as is
    * known.
    */
-  boolean hasValid(TokenStatus token) throws IOException {
-    if (isCopy() || source == SourceRelation.OTHER_CLUSTER) {
+  boolean isValidAfterRestore(TokenStatus token) throws IOException {
+    if (isCopy() || sourceRelation == SourceRelation.OTHER_CLUSTER) {
       return false;
     }
     // Vault doesn't store batch tokens, so they can be newer than the snapshot.
-    boolean isStoredLater =
+    boolean isNewerThanSnapshot =
         !token.isBatch() && takenAt.filter(token.createdAt()::isAfter).isPresent();
-    return !isStoredLater && !isExpiring(token);
+    return !isNewerThanSnapshot && !isExpiring(token);
   }
 
   /** A lease has only its token's hash, so this compares the accessor in the token's record. */
   private boolean isExpiring(TokenStatus token) throws IOException {
     Set<String> keys =
-        expiring.stream()
+        expiringLeases.stream()
             .filter(lease -> lease.isToken() && token.path().equals(lease.path()))
             .map(lease -> "sys/token/id/" + LeaseChanges.lastIdSegment(lease.id()))
             .collect(Collectors.toSet());
     return !keys.isEmpty()
-        && snapshot.orElseThrow().readAll(keys).values().stream()
+        && snapshot.orElseThrow().readRecords(keys).values().stream()
             .flatMap(record -> Json.parseObject(new String(record, UTF_8)).stream())
-            .anyMatch(stored -> Json.text(stored, "accessor").equals(token.accessor()));
+            .anyMatch(storedToken -> Json.text(storedToken, "accessor").equals(token.accessor()));
   }
 
   /**
    * Lists the ways to log in, if the snapshot is decrypted. Only auth methods in the root namespace
    * count, because only they can issue an administrator's token.
    */
-  Optional<List<String>> listLogins() throws IOException {
+  Optional<List<String>> describeLoginMethods() throws IOException {
     if (snapshot.isEmpty()) {
       return Optional.empty();
     }
@@ -76,9 +76,9 @@ record SnapshotCredentials(
       }
     }
     logins.sort(null);
-    int rootTokens = isCopy() ? 0 : RootTokens.findAll(snapshot.get()).size();
-    if (rootTokens > 0) {
-      logins.add(Amounts.count(rootTokens, "root token"));
+    int rootTokenCount = isCopy() ? 0 : RootTokens.findAll(snapshot.get()).size();
+    if (rootTokenCount > 0) {
+      logins.add(Amounts.count(rootTokenCount, "root token"));
     }
     return Optional.of(logins);
   }

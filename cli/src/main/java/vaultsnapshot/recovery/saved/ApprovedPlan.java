@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 public record ApprovedPlan(
     Plan plan,
     Map<FullPath, String> macs,
-    Set<FullPath> excluded,
+    Set<FullPath> excludedPaths,
     Set<FullPath> excludedInRequest,
     Optional<String> excludedMac) {
 

@@ -35,11 +35,11 @@ public final class PlanMacs {
    * Derives the MAC key from a snapshot's keyring. The snapshots and the request determine what the
    * plan writes, so the MAC key depends on both.
    *
-   * @param snapshots the SHA-256 hashes of the plan's snapshots
+   * @param snapshotHashes the SHA-256 hashes of the plan's snapshots
    */
-  public static PlanMacs of(Keyring keyring, List<String> snapshots, JsonObject request) {
+  public static PlanMacs of(Keyring keyring, List<String> snapshotHashes, JsonObject request) {
     String purpose =
-        "vault-snapshot saved plan [%s]%s".formatted(String.join(", ", snapshots), request);
+        "vault-snapshot saved plan [%s]%s".formatted(String.join(", ", snapshotHashes), request);
     return new PlanMacs(label -> keyring.deriveKey(purpose + label), " with exclusions");
   }
 
@@ -59,28 +59,28 @@ public final class PlanMacs {
     return new PlanMacs(keyByLabel, label);
   }
 
-  public String ofChange(PlannedChange change) {
+  public String macOfChange(PlannedChange change) {
     // This MAC marks a file that lists the policies, so nobody can remove them and pass the file
     // off as an older one.
-    if (recreatesMapping(change)
+    if (recreatesGitHubMapping(change)
         || change.fields().stream().anyMatch(FieldDiffs::isRadiusPolicies)) {
-      return ofChange(change, "policies");
+      return macOfChange(change, "policies");
     }
     return change
         .movedMountHash()
-        .map(hash -> ofChange(change, hash.withoutDeletedVersions()))
-        .orElseGet(() -> ofChange(change.path(), change.liveValuesHash()));
+        .map(hash -> macOfChange(change, hash.withoutDeletedVersions()))
+        .orElseGet(() -> macOfChange(change.path(), change.liveValuesHash()));
   }
 
-  String ofChange(PlannedChange change, String alsoCovered) {
-    return of(change.liveValuesHash() + "+" + alsoCovered + " " + change.path().text());
+  String macOfChange(PlannedChange change, String extraMacInput) {
+    return hmacHex(change.liveValuesHash() + "+" + extraMacInput + " " + change.path().text());
   }
 
-  String ofChange(FullPath path, long state) {
-    return of(state + " " + path.text());
+  String macOfChange(FullPath path, long liveValuesHash) {
+    return hmacHex(liveValuesHash + " " + path.text());
   }
 
-  private static boolean recreatesMapping(PlannedChange change) {
+  private static boolean recreatesGitHubMapping(PlannedChange change) {
     return change.action() == PlannedChange.Action.CREATE
         && change.fields().stream().anyMatch(FieldDiffs::isGitHubPolicies);
   }
@@ -90,15 +90,16 @@ public final class PlanMacs {
    * bindings of created roles (their limits on logins and on what they issue), so nobody can remove
    * those and pass the file off as an older one.
    */
-  public String ofExclusions(Collection<FullPath> paths) {
-    return ofExclusions(paths, " with bindings");
+  public String macOfExclusions(Collection<FullPath> paths) {
+    return macOfExclusions(paths, " with bindings");
   }
 
-  String ofExclusions(Collection<FullPath> paths, String mark) {
-    return of(Json.of("excluded", paths.stream().map(FullPath::text).sorted().toList()) + mark);
+  String macOfExclusions(Collection<FullPath> paths, String formatMark) {
+    return hmacHex(
+        Json.of("excluded", paths.stream().map(FullPath::text).sorted().toList()) + formatMark);
   }
 
-  private String of(String text) {
+  private String hmacHex(String text) {
     return HexFormat.of().formatHex(Sha256.hmac(key, text.getBytes(UTF_8)));
   }
 }

@@ -18,5 +18,5 @@ public interface Replannable<R> {
   ComparedPaths comparedPaths();
 
   /** Plans the run again, leaving out the changes at exactly these paths. */
-  R leavingOut(PathsLeftOut paths) throws IOException, InterruptedException;
+  R replanWithout(PathsLeftOut paths) throws IOException, InterruptedException;
 }

@@ -11,26 +11,28 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /**
  * A freshly planned run, limited to the changes that a saved plan lists.
  *
- * @param outdated the reasons why the saved plan can't be applied. Unless this is empty, nothing
- *     may be written
- * @param unresolved the failures in the saved plan that remain, although the limited plan no longer
- *     shows them
- * @param unlisted the paths that differ now but that the saved plan doesn't list. The run leaves
- *     them unchanged
+ * @param outdatedReasons the reasons why the saved plan can't be applied. Unless this is empty,
+ *     nothing may be written
+ * @param unresolvedFailures the failures in the saved plan that remain, although the limited plan
+ *     no longer shows them
+ * @param unlistedPaths the paths that differ now but that the saved plan doesn't list. The run
+ *     leaves them unchanged
  */
 public record RunLimitedToSavedPlan<R>(
-    R run, List<Skip> outdated, List<Skip> unresolved, Set<FullPath> unlisted) {
+    R run, List<Skip> outdatedReasons, List<Skip> unresolvedFailures, Set<FullPath> unlistedPaths) {
 
   public static <R extends Replannable<R>> RunLimitedToSavedPlan<R> of(
-      R planned, SavedPlanCheck check) throws IOException, InterruptedException {
-    PathsLeftOut leftOut = check.findUnlisted(planned.plan());
-    R limited = leftOut.equals(PathsLeftOut.NOTHING) ? planned : planned.leavingOut(leftOut);
-    List<Skip> outdated =
-        check.findOutdated(planned.plan(), planned.comparedPaths(), limited.plan());
-    Set<FullPath> unlisted = new HashSet<>(leftOut.notInSavedPlan());
-    limited.plan().changes().forEach(followUp -> unlisted.remove(followUp.path()));
-    List<Skip> unresolved = check.findUnresolved(leftOut);
-    unresolved.forEach(skip -> unlisted.remove(skip.path()));
-    return new RunLimitedToSavedPlan<>(limited, outdated, unresolved, unlisted);
+      R freshRun, SavedPlanCheck check) throws IOException, InterruptedException {
+    PathsLeftOut leftOut = check.findUnlistedPaths(freshRun.plan());
+    R limitedRun =
+        leftOut.equals(PathsLeftOut.NOTHING) ? freshRun : freshRun.replanWithout(leftOut);
+    List<Skip> outdatedReasons =
+        check.findOutdatedReasons(freshRun.plan(), freshRun.comparedPaths(), limitedRun.plan());
+    Set<FullPath> unlistedPaths = new HashSet<>(leftOut.notInSavedPlan());
+    limitedRun.plan().changes().forEach(change -> unlistedPaths.remove(change.path()));
+    List<Skip> unresolvedFailures = check.findUnresolvedFailures(leftOut);
+    unresolvedFailures.forEach(skip -> unlistedPaths.remove(skip.path()));
+    return new RunLimitedToSavedPlan<>(
+        limitedRun, outdatedReasons, unresolvedFailures, unlistedPaths);
   }
 }

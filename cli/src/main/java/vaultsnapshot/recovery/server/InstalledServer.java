@@ -28,50 +28,54 @@ public record InstalledServer(Path program, ServerVersion version) {
    * Finds a {@code vault} or {@code bao} binary that can load a snapshot. It prefers the product
    * that wrote the snapshot.
    *
-   * @param path the value of the environment variable {@code PATH}
-   * @param snapshot the product and version of the server that wrote the snapshot
+   * @param searchPath the value of the environment variable {@code PATH}
+   * @param snapshotVersion the product and version of the server that wrote the snapshot
    * @throws ExplainedException if no suitable binary is installed. The message says what to install
    */
-  public static InstalledServer find(String path, ServerVersion snapshot)
+  public static InstalledServer find(String searchPath, ServerVersion snapshotVersion)
       throws IOException, InterruptedException {
-    if (snapshot.isEnterprise()) {
+    if (snapshotVersion.isEnterprise()) {
       throw new ExplainedException(
           "The snapshot comes from %s. This command can't open it, because that requires a licensed Vault Enterprise server."
-              .formatted(snapshot));
+              .formatted(snapshotVersion));
     }
-    List<InstalledServer> all = findAll(path);
-    Optional<InstalledServer> usable =
-        all.stream()
+    List<InstalledServer> installedServers = findAll(searchPath);
+    Optional<InstalledServer> usableServer =
+        installedServers.stream()
             // Skip Vault Enterprise, which needs a license to start.
-            .filter(
-                server -> !server.version.isEnterprise() && !server.version.isOlderThan(snapshot))
+            .filter(server ->
+                !server.version.isEnterprise() && !server.version.isOlderThan(snapshotVersion))
             .min(
-                Comparator.comparing(server -> server.version.isOpenBao() != snapshot.isOpenBao()));
-    if (usable.isPresent()) {
-      return usable.get();
+                Comparator.comparing(
+                    server -> server.version.isOpenBao() != snapshotVersion.isOpenBao()));
+    if (usableServer.isPresent()) {
+      return usableServer.get();
     }
-    String found =
-        all.isEmpty()
+    String installedDescription =
+        installedServers.isEmpty()
             ? "neither 'vault' nor 'bao' is on your PATH"
-            : "%s is %s".formatted(all.getFirst().program, all.getFirst().version);
+            : "%s is %s"
+                .formatted(
+                    installedServers.getFirst().program, installedServers.getFirst().version);
     throw new ExplainedException(
         "Opening a snapshot requires a compatible server binary on this machine. The snapshot comes from %s, but %s. Install %s."
-            .formatted(snapshot, found, suitable(snapshot)));
+            .formatted(
+                snapshotVersion, installedDescription, describeSuitableServers(snapshotVersion)));
   }
 
-  private static String suitable(ServerVersion snapshot) {
-    String number = snapshot.number().map(Version::toString).orElse("1.9");
-    return snapshot.isOpenBao()
+  private static String describeSuitableServers(ServerVersion snapshotVersion) {
+    String number = snapshotVersion.number().map(Version::toString).orElse("1.9");
+    return snapshotVersion.isOpenBao()
         ? "OpenBao %s or later from https://openbao.org/downloads".formatted(number)
         : "Vault %s or later from https://developer.hashicorp.com/vault/install, or OpenBao from https://openbao.org/downloads"
             .formatted(number);
   }
 
-  private static List<InstalledServer> findAll(String path)
+  private static List<InstalledServer> findAll(String searchPath)
       throws IOException, InterruptedException {
     List<InstalledServer> servers = new ArrayList<>();
     for (String name : List.of("bao", "vault")) {
-      Optional<Path> program = findProgram(path, name);
+      Optional<Path> program = findProgram(searchPath, name);
       if (program.isPresent()) {
         identify(program.get()).ifPresent(servers::add);
       }
@@ -80,9 +84,9 @@ public record InstalledServer(Path program, ServerVersion version) {
   }
 
   /** Returns the first program with this name in the directories of {@code PATH}. */
-  public static Optional<Path> findProgram(String path, String name) {
-    return Stream.of(path.split(":"))
-        .map(folder -> Path.of(folder).resolve(name).toAbsolutePath())
+  public static Optional<Path> findProgram(String searchPath, String name) {
+    return Stream.of(searchPath.split(":"))
+        .map(directory -> Path.of(directory).resolve(name).toAbsolutePath())
         .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
         .findFirst();
   }
@@ -105,7 +109,7 @@ public record InstalledServer(Path program, ServerVersion version) {
       return Optional.empty();
     }
     Optional<Version> number = Optional.of(Version.parse(version.group(2)));
-    boolean openBao = version.group(1).equals("OpenBao");
-    return Optional.of(new InstalledServer(program, new ServerVersion(openBao, number)));
+    boolean isOpenBao = version.group(1).equals("OpenBao");
+    return Optional.of(new InstalledServer(program, new ServerVersion(isOpenBao, number)));
   }
 }

@@ -26,7 +26,7 @@ final class ServerProcess implements AutoCloseable {
    * <p>The arguments are the server binary and the directory. The first line of standard input is
    * the configuration. Afterwards, standard input stays open until the CLI closes it or exits.
    */
-  private static final String WATCHER =
+  private static final String WATCHDOG_SCRIPT =
       """
       trap '' HUP INT TERM
       umask 077
@@ -40,7 +40,7 @@ final class ServerProcess implements AutoCloseable {
       rm -rf "$2"
       """;
 
-  private static final int LOG_LINES = 5;
+  private static final int MAX_LOG_LINES = 5;
   private static final int CLOSE_TIMEOUT_SECONDS = 20;
 
   /**
@@ -49,12 +49,12 @@ final class ServerProcess implements AutoCloseable {
    */
   private static final Duration INTERRUPT_DELAY = Duration.ofSeconds(3);
 
-  private final Process watcher;
+  private final Process watchdog;
   private final Thread logReader;
-  private final Deque<String> endOfLog = new ConcurrentLinkedDeque<>();
+  private final Deque<String> lastLogLines = new ConcurrentLinkedDeque<>();
 
-  private ServerProcess(Process watcher) {
-    this.watcher = watcher;
+  private ServerProcess(Process watchdog) {
+    this.watchdog = watchdog;
     this.logReader = Thread.ofPlatform().daemon().name("server-log").start(this::readLog);
   }
 
@@ -66,34 +66,35 @@ final class ServerProcess implements AutoCloseable {
   static ServerProcess start(Path program, Path directory, JsonObject configuration)
       throws IOException {
     ProcessBuilder builder =
-        new ProcessBuilder("sh", "-c", WATCHER, "sh", program.toString(), directory.toString())
+        new ProcessBuilder(
+                "sh", "-c", WATCHDOG_SCRIPT, "sh", program.toString(), directory.toString())
             .redirectErrorStream(true);
     // Pass only PATH. The user's other environment variables could make the server contact other
     // systems.
     builder.environment().keySet().retainAll(Set.of("PATH"));
     ServerProcess server = new ServerProcess(builder.start());
-    OutputStream input = server.watcher.getOutputStream();
+    OutputStream input = server.watchdog.getOutputStream();
     input.write((configuration + "\n").getBytes(StandardCharsets.UTF_8));
     input.flush();
     return server;
   }
 
   private void readLog() {
-    try (BufferedReader log = watcher.inputReader(StandardCharsets.UTF_8)) {
+    try (BufferedReader log = watchdog.inputReader(StandardCharsets.UTF_8)) {
       for (String line = log.readLine(); line != null; line = log.readLine()) {
-        endOfLog.add(line);
-        if (endOfLog.size() > LOG_LINES) {
-          endOfLog.remove();
+        lastLogLines.add(line);
+        if (lastLogLines.size() > MAX_LOG_LINES) {
+          lastLogLines.remove();
         }
       }
-    } catch (IOException closed) {
+    } catch (IOException streamClosed) {
       // The server has ended, so there is no more log to read.
     }
   }
 
   /** Returns the last lines of the log. */
-  String endOfLog() {
-    return String.join("\n", endOfLog);
+  String lastLogLines() {
+    return String.join("\n", lastLogLines);
   }
 
   /**
@@ -104,28 +105,29 @@ final class ServerProcess implements AutoCloseable {
   void requireRunning() throws ExplainedException, InterruptedException {
     if (!logReader.isAlive()) {
       Thread.sleep(INTERRUPT_DELAY);
-      throw new ExplainedException("The temporary server exited. Last log lines:\n" + endOfLog());
+      throw new ExplainedException(
+          "The temporary server exited. Last log lines:\n" + lastLogLines());
     }
   }
 
   /** Waits until the server ends. */
-  void awaitEnd() throws InterruptedException {
+  void awaitExit() throws InterruptedException {
     logReader.join();
   }
 
   /** Kills the server and deletes its directory, even if the current thread is interrupted. */
   @Override
   public void close() {
-    boolean interrupted = Thread.interrupted();
+    boolean wasInterrupted = Thread.interrupted();
     try {
-      watcher.getOutputStream().close();
-      watcher.waitFor(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      watchdog.getOutputStream().close();
+      watchdog.waitFor(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (IOException alreadyClosed) {
       // The watchdog shell has already ended, and has deleted the directory.
-    } catch (InterruptedException again) {
-      interrupted = true;
+    } catch (InterruptedException interruptedWhileWaiting) {
+      wasInterrupted = true;
     }
-    if (interrupted) {
+    if (wasInterrupted) {
       Thread.currentThread().interrupt();
     }
   }

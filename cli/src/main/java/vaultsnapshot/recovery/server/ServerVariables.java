@@ -12,14 +12,14 @@ public final class ServerVariables {
    * Matches all environment variables of {@code vault} and {@code bao}, except those that only
    * format the output.
    */
-  private static final Pattern CONNECTION =
+  private static final Pattern CONNECTION_VARIABLE =
       Pattern.compile("(VAULT|BAO)_(?!(FORMAT|DETAILED|CLI_NO_COLOR)$).*");
 
   private final Map<String, String> variables;
 
   public ServerVariables(TemporaryServer server) {
     String address = server.address().toString();
-    String token = server.token().value();
+    String token = server.rootToken().value();
     variables =
         Map.of(
             "VAULT_ADDR", address, "VAULT_TOKEN", token, "BAO_ADDR", address, "BAO_TOKEN", token);
@@ -29,32 +29,37 @@ public final class ServerVariables {
    * Returns the user's environment, with the Vault connection variables replaced by those of the
    * temporary server.
    */
-  public Map<String, String> replaceIn(Map<String, String> own) {
-    Map<String, String> all = new HashMap<>(own);
-    all.keySet().removeIf(name -> CONNECTION.matcher(name).matches());
-    all.putAll(variables);
+  public Map<String, String> applyTo(Map<String, String> userEnvironment) {
+    Map<String, String> environment = new HashMap<>(userEnvironment);
+    environment.keySet().removeIf(name -> CONNECTION_VARIABLE.matcher(name).matches());
+    environment.putAll(variables);
     // Exempt 127.0.0.1 from proxies. Unlike vault and bao, curl would send even those requests
     // through a proxy.
-    String direct = own.getOrDefault("no_proxy", own.getOrDefault("NO_PROXY", ""));
+    String noProxyHosts =
+        userEnvironment.getOrDefault("no_proxy", userEnvironment.getOrDefault("NO_PROXY", ""));
     for (String name : Set.of("NO_PROXY", "no_proxy")) {
-      all.put(name, direct + ",127.0.0.1");
+      environment.put(name, noProxyHosts + ",127.0.0.1");
     }
-    return all;
+    return environment;
   }
 
   /**
    * Returns the shell commands that point {@code vault} and {@code bao} at the temporary server.
    */
-  public String exports(Map<String, String> own) {
-    Set<String> unset = new TreeSet<>(Set.of("VAULT_NAMESPACE", "BAO_NAMESPACE"));
-    own.keySet().stream().filter(name -> CONNECTION.matcher(name).matches()).forEach(unset::add);
-    unset.removeAll(variables.keySet());
+  public String exportCommands(Map<String, String> userEnvironment) {
+    Set<String> namesToUnset = new TreeSet<>(Set.of("VAULT_NAMESPACE", "BAO_NAMESPACE"));
+    userEnvironment.keySet().stream()
+        .filter(name -> CONNECTION_VARIABLE.matcher(name).matches())
+        .forEach(namesToUnset::add);
+    namesToUnset.removeAll(variables.keySet());
     return """
       export VAULT_ADDR=%s VAULT_TOKEN=%s
       export BAO_ADDR=$VAULT_ADDR BAO_TOKEN=$VAULT_TOKEN
       unset %s\
     """
         .formatted(
-            variables.get("VAULT_ADDR"), variables.get("VAULT_TOKEN"), String.join(" ", unset));
+            variables.get("VAULT_ADDR"),
+            variables.get("VAULT_TOKEN"),
+            String.join(" ", namesToUnset));
   }
 }

@@ -91,24 +91,24 @@ public final class TemporaryServer implements AutoCloseable {
         directory.toAbsolutePath().resolve("vault-snapshot-" + UUID.randomUUID());
     // A random cluster name lets the CLI recognize this server. It must differ from the directory's
     // name, because other users can see that name, but can't read the configuration.
-    String name = UUID.randomUUID().toString();
+    String clusterName = UUID.randomUUID().toString();
     JsonObject configuration = configuration(serverDirectory, ports, server.version().isOpenBao());
-    configuration.addProperty("cluster_name", name);
+    configuration.addProperty("cluster_name", clusterName);
     ServerProcess process = ServerProcess.start(server.program(), serverDirectory, configuration);
     Instant deadline = Instant.now().plus(START_TIMEOUT);
     // Ignore the user's environment variables. Settings such as a proxy are meant for the real
     // cluster.
-    Environment addressOnly =
+    Environment minimalEnvironment =
         new Environment(Map.of("VAULT_ADDR", address.toString()), new InputProblems());
-    VaultClient vault = new VaultClient(VaultVariables.settings(addressOnly), deadline);
+    VaultClient vault = new VaultClient(VaultVariables.settings(minimalEnvironment), deadline);
     try {
-      await(process, () -> SystemApi.of(vault).readSealStatus(address).sealed());
+      awaitReady(process, () -> SystemApi.of(vault).readSealStatus(address).sealed());
       InitialKeys keys = SystemApi.of(vault).initialize(address);
       SystemApi.of(vault).unseal(address, keys.unsealKey());
-      await(process, () -> vault.findActiveNode().address().equals(address));
+      awaitReady(process, () -> vault.findActiveNode().address().equals(address));
       // Verify the cluster name, because another user's program can take the port before this
       // server does.
-      if (!SystemApi.of(vault).readSealStatus(address).clusterName().equals(name)) {
+      if (!SystemApi.of(vault).readSealStatus(address).clusterName().equals(clusterName)) {
         throw new ExplainedException(
             "The temporary server's port is taken: another server is listening at %s. No data was sent to it. Run the command again to use another port."
                 .formatted(address));
@@ -124,15 +124,15 @@ public final class TemporaryServer implements AutoCloseable {
 
   private static List<Integer> findFreePorts() throws IOException {
     InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
-    try (ServerSocket first = new ServerSocket(0, 1, loopback);
-        ServerSocket second = new ServerSocket(0, 1, loopback)) {
-      return List.of(first.getLocalPort(), second.getLocalPort());
+    try (ServerSocket apiSocket = new ServerSocket(0, 1, loopback);
+        ServerSocket clusterSocket = new ServerSocket(0, 1, loopback)) {
+      return List.of(apiSocket.getLocalPort(), clusterSocket.getLocalPort());
     }
   }
 
-  private static JsonObject configuration(Path directory, List<Integer> ports, boolean openBao) {
-    String clients = "127.0.0.1:" + ports.getFirst();
-    String nodes = "127.0.0.1:" + ports.getLast();
+  private static JsonObject configuration(Path directory, List<Integer> ports, boolean isOpenBao) {
+    String apiAddress = "127.0.0.1:" + ports.getFirst();
+    String clusterAddress = "127.0.0.1:" + ports.getLast();
     JsonObject raft =
         Json.of("path", directory + "/data", "node_id", "temporary", "performance_multiplier", "1");
     // Raise the entry size limit. Vault stores the whole mount table in one entry, and the source
@@ -143,34 +143,34 @@ public final class TemporaryServer implements AutoCloseable {
     raft.addProperty("autopilot_update_interval", "24h");
     raft.addProperty("autopilot_reconcile_interval", "24h");
     JsonObject listener =
-        Json.of("address", clients, "cluster_address", nodes, "tls_disable", true);
+        Json.of("address", apiAddress, "cluster_address", clusterAddress, "tls_disable", true);
     // Raise the timeout, because by default a server stops reading an uploaded snapshot after 30 s.
     listener.addProperty("http_read_timeout", "24h");
     JsonObject json =
         Json.of("storage", Json.of("raft", raft), "listener", List.of(Json.of("tcp", listener)));
-    json.addProperty("api_addr", "http://" + clients);
-    json.addProperty("cluster_addr", "https://" + nodes);
+    json.addProperty("api_addr", "http://" + apiAddress);
+    json.addProperty("cluster_addr", "https://" + clusterAddress);
     json.addProperty("default_max_request_duration", "24h");
     json.addProperty("log_level", "error");
     json.addProperty("ui", true);
-    if (!openBao) {
+    if (!isOpenBao) {
       // Disable mlock for Vault, because it requires a privilege. OpenBao doesn't use mlock.
       json.addProperty("disable_mlock", true);
     }
     return json;
   }
 
-  private static void await(ServerProcess process, Task<Boolean> ready)
+  private static void awaitReady(ServerProcess process, Task<Boolean> readinessCheck)
       throws IOException, InterruptedException {
     Task<Boolean> runningAndReady =
         () -> {
           process.requireRunning();
-          return ready.run();
+          return readinessCheck.run();
         };
     if (!PollingClock.REAL_TIME.pollUntil(START_TIMEOUT, runningAndReady)) {
       throw new ExplainedException(
           "The temporary server isn't ready after %d s. Last log lines:\n%s"
-              .formatted(START_TIMEOUT.toSeconds(), process.endOfLog()));
+              .formatted(START_TIMEOUT.toSeconds(), process.lastLogLines()));
     }
   }
 
@@ -183,61 +183,61 @@ public final class TemporaryServer implements AutoCloseable {
   public RewriteReport load(OpenSnapshot snapshot, ServerVersion version, Instant deadline)
       throws IOException, InterruptedException {
     VaultSession cluster = session.withDeadline(deadline);
-    try (OpenSnapshot own = openSnapshotOfEmptyServer(cluster)) {
-      RewrittenRestore rewritten =
+    try (OpenSnapshot emptyServerSnapshot = openSnapshotOfEmptyServer(cluster)) {
+      RewrittenRestore rewrittenRestore =
           RewrittenRestore.prepare(
               snapshot,
               version,
-              own,
+              emptyServerSnapshot,
               SnapshotRewriter.Purpose.ISOLATED,
               _ -> Set.of(""),
               Optional.empty());
       TargetCluster target = TargetCluster.read(cluster);
       // Ignore the warnings. They are about risks to a cluster's data, and this server has none to
       // lose.
-      TargetCheck.runAll(cluster, target, rewritten.incomingSnapshot());
-      requireSpace(rewritten.sizeBytes());
+      TargetCheck.runAll(cluster, target, rewrittenRestore.incomingSnapshot());
+      requireSpace(rewrittenRestore.sizeBytes());
       try {
-        rewritten.run(
+        rewrittenRestore.run(
             new Restore(cluster, target, NetworkSpeed.LOCAL, _ -> {}, PollingClock.REAL_TIME),
             () -> {});
         DataApi api = DataApi.of(cluster, "");
         // Delete any quotas left by a pause. Their original rates don't matter on a temporary
         // server.
-        for (String limit : PauseState.endRestoredPause(api).quotasNotReverted()) {
-          api.delete(limit);
+        for (String quotaPath : PauseState.endRestoredPause(api).quotasNotReverted()) {
+          api.delete(quotaPath);
         }
-        return rewritten.report();
+        return rewrittenRestore.report();
       } catch (ExplainedException failure) {
         process.requireRunning();
         // Replace the failure's message, whose advice is meant for a real cluster.
         throw new ExplainedException(
             "The temporary server couldn't load the snapshot. Last log lines:\n"
-                + process.endOfLog(),
+                + process.lastLogLines(),
             failure);
       }
     }
   }
 
   private void requireSpace(long snapshotBytes) throws IOException {
-    double needed = snapshotBytes * DISK_SPACE_FACTOR;
-    long usable = directory.toFile().getUsableSpace();
-    if (usable < needed) {
+    double neededBytes = snapshotBytes * DISK_SPACE_FACTOR;
+    long usableBytes = directory.toFile().getUsableSpace();
+    if (usableBytes < neededBytes) {
       throw new ExplainedException(
           ("Not enough space in %s: the temporary server needs %s, but only %s is free. Set"
                   + " TMPDIR to another directory.")
-              .formatted(directory, Amounts.size((long) needed), Amounts.size(usable)));
+              .formatted(directory, Amounts.size((long) neededBytes), Amounts.size(usableBytes)));
     }
   }
 
   private OpenSnapshot openSnapshotOfEmptyServer(VaultSession cluster)
       throws IOException, InterruptedException {
-    byte[] empty;
-    try (SnapshotDownload download = cluster.download()) {
-      empty = download.readAllBytes();
+    byte[] archiveBytes;
+    try (SnapshotDownload download = cluster.startDownload()) {
+      archiveBytes = download.readAllBytes();
     }
     byte[] key = Base64.getDecoder().decode(keys.unsealKey().value());
-    return new SealedSnapshot(new PackedArchive(() -> new ByteArrayInputStream(empty)))
+    return new SealedSnapshot(new PackedArchive(() -> new ByteArrayInputStream(archiveBytes)))
         .unseal(List.of(key));
   }
 
@@ -246,7 +246,7 @@ public final class TemporaryServer implements AutoCloseable {
   }
 
   /** Returns the temporary server's own root token. */
-  public Secret token() {
+  public Secret rootToken() {
     return keys.rootToken();
   }
 
@@ -256,8 +256,8 @@ public final class TemporaryServer implements AutoCloseable {
   }
 
   /** Waits until the server ends by itself, which it only does after an error. */
-  public void awaitEnd() throws IOException, InterruptedException {
-    process.awaitEnd();
+  public void awaitExit() throws IOException, InterruptedException {
+    process.awaitExit();
     process.requireRunning();
   }
 

@@ -14,18 +14,18 @@ import java.util.BitSet;
  */
 public final class DeletionTimes {
   /** Minutes that are about two years apart share a bit, so that memory use stays constant. */
-  private static final int BITS = 1 << 20;
+  private static final int BIT_COUNT = 1 << 20;
 
   private final BitSet minutes = new BitSet();
   private boolean isComplete;
 
   public synchronized void add(Instant time) {
-    minutes.set(Math.floorMod(minuteOf(time), BITS));
+    minutes.set(Math.floorMod(minuteOf(time), BIT_COUNT));
   }
 
   /** Adds every minute, for a secret whose deletion time is unknown. */
   public synchronized void addUnknown() {
-    minutes.set(0, BITS);
+    minutes.set(0, BIT_COUNT);
   }
 
   /**
@@ -50,11 +50,11 @@ public final class DeletionTimes {
     if (!isComplete) {
       return true;
     }
-    long first = minuteOf(from);
+    long firstMinute = minuteOf(from);
     // Include the next minute, because KvMetadata counts a secret as expired one second early.
-    long last = Math.min(minuteOf(to) + 1, first + BITS);
-    for (long minute = first; minute <= last; minute++) {
-      if (minutes.get(Math.floorMod(minute, BITS))) {
+    long lastMinute = Math.min(minuteOf(to) + 1, firstMinute + BIT_COUNT);
+    for (long minute = firstMinute; minute <= lastMinute; minute++) {
+      if (minutes.get(Math.floorMod(minute, BIT_COUNT))) {
         return true;
       }
     }

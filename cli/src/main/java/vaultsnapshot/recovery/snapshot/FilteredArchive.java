@@ -8,16 +8,16 @@ import vaultsnapshot.core.archive.ArchiveContent;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /** A view of an archive that skips the records whose storage keys match {@code isLeftOut}. */
-public record FilteredArchive(SealedSnapshot.Archive whole, Predicate<String> isLeftOut)
+public record FilteredArchive(SealedSnapshot.Archive unfilteredArchive, Predicate<String> isLeftOut)
     implements SealedSnapshot.Archive {
   @Override
   public ArchiveContent open() throws IOException {
-    return new Pass(new EntryReader(whole.open()), isLeftOut);
+    return new Pass(new EntryReader(unfilteredArchive.open()), isLeftOut);
   }
 
   @Override
   public SealedSnapshot.Archive original() {
-    return whole.original();
+    return unfilteredArchive.original();
   }
 
   private static final class Pass implements ArchiveContent {

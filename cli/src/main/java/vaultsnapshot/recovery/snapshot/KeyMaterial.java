@@ -7,19 +7,19 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
 /**
  * The keys that open a snapshot: the seal's key decrypts the root key, which decrypts the keyring.
  *
- * @param rootKeys the decrypted content of the entry {@value SealedSnapshot#ROOT_KEY_ENTRY}, which
- *     is a JSON array with the root key
+ * @param rootKeyJson the decrypted content of the entry {@value SealedSnapshot#ROOT_KEY_ENTRY},
+ *     which is a JSON array with the root key
  */
 @SuppressWarnings("ArrayRecordComponent") // Keys are kept in arrays, so that they can be zeroed.
-public record KeyMaterial(SealKeys seal, byte[] rootKeys, Keyring keyring) {
+public record KeyMaterial(SealKeys sealKeys, byte[] rootKeyJson, Keyring keyring) {
   /** Returns keys that stay usable after these are erased. */
   KeyMaterial copy() {
-    return new KeyMaterial(seal.copy(), rootKeys.clone(), new Keyring(keyring));
+    return new KeyMaterial(sealKeys.copy(), rootKeyJson.clone(), new Keyring(keyring));
   }
 
   void erase() {
-    seal.erase();
-    Arrays.fill(rootKeys, (byte) 0);
+    sealKeys.erase();
+    Arrays.fill(rootKeyJson, (byte) 0);
     keyring.close();
   }
 

@@ -22,13 +22,13 @@ public record MountTables(OpenSnapshot snapshot, String storagePrefix) {
   public static final String STORAGE_KEY_REGEX =
       "(namespaces/[^/]+/)?core/(local-)?(mounts|auth)(/.*)?";
 
-  public static final List<String> TABLES =
+  public static final List<String> TABLE_KEYS =
       List.of("core/mounts", "core/local-mounts", "core/auth", "core/local-auth");
 
   public List<Mount> mounts() throws IOException {
     List<Mount> mounts = new ArrayList<>();
-    for (String table : TABLES) {
-      entries(table).values().forEach(mounts::addAll);
+    for (String table : TABLE_KEYS) {
+      mountsByStorageKey(table).values().forEach(mounts::addAll);
     }
     return mounts;
   }
@@ -42,24 +42,24 @@ public record MountTables(OpenSnapshot snapshot, String storagePrefix) {
   }
 
   public static boolean areSingleEntries(Set<String> keys) {
-    return keys.contains(TABLES.getFirst());
+    return keys.contains(TABLE_KEYS.getFirst());
   }
 
   /** Returns a table's mounts, grouped by the storage key of the entry that lists them. */
-  public Map<String, List<Mount>> entries(String table) throws IOException {
-    Map<String, List<Mount>> entries = new TreeMap<>();
+  public Map<String, List<Mount>> mountsByStorageKey(String table) throws IOException {
+    Map<String, List<Mount>> mountsByKey = new TreeMap<>();
     for (String key : snapshot.coreKeysUnder(storagePrefix + table)) {
       if ((key + "/").startsWith(storagePrefix + table + "/")) {
         JsonObject content = snapshot.coreJson(key).orElseThrow();
-        List<JsonObject> all =
+        List<JsonObject> tableEntries =
             content.has("entries") ? Json.objects(content, "entries") : List.of(content);
         List<Mount> mounts = new ArrayList<>();
-        for (JsonObject description : all) {
-          mounts.add(Mount.read(key, table, description));
+        for (JsonObject tableEntry : tableEntries) {
+          mounts.add(Mount.read(key, table, tableEntry));
         }
-        entries.put(key, List.copyOf(mounts));
+        mountsByKey.put(key, List.copyOf(mounts));
       }
     }
-    return entries;
+    return mountsByKey;
   }
 }

@@ -90,38 +90,38 @@ public final class Namespace {
    */
   public static Map<String, String> storagePrefixesByPath(OpenSnapshot snapshot)
       throws IOException {
-    return snapshot.namespacePrefixCache().of(snapshot);
+    return snapshot.namespacePrefixCache().prefixesByPath(snapshot);
   }
 
   /** Returns the paths of the namespaces whose API an administrator has locked. */
-  public static List<String> findLocked(OpenSnapshot snapshot) throws IOException {
-    List<String> parents = new ArrayList<>(List.of(""));
+  public static List<String> findLockedPaths(OpenSnapshot snapshot) throws IOException {
+    List<String> parentPrefixes = new ArrayList<>(List.of(""));
     storagePrefixesByPath(snapshot).values().stream()
         .filter(prefix -> !hasSeparateKeyring(snapshot, prefix))
-        .forEach(parents::add);
-    List<String> locked = new ArrayList<>();
-    for (String parent : parents) {
-      for (String key : snapshot.coreKeysUnder(parent + CHILD_RECORDS_PREFIX)) {
+        .forEach(parentPrefixes::add);
+    List<String> lockedPaths = new ArrayList<>();
+    for (String parentPrefix : parentPrefixes) {
+      for (String key : snapshot.coreKeysUnder(parentPrefix + CHILD_RECORDS_PREFIX)) {
         JsonObject child = snapshot.coreJson(key).orElseThrow();
         if (isLocked(child)) {
-          locked.add(Json.text(child, "path").orElse(""));
+          lockedPaths.add(Json.text(child, "path").orElse(""));
         }
       }
     }
-    return locked;
+    return lockedPaths;
   }
 
   /**
    * Returns whether a namespace's record shows that its API is locked. OpenBao stores no flag for
    * that, only the key that unlocks the namespace.
    */
-  public static boolean isLocked(JsonObject stored) {
-    return !Json.text(stored, "unlock_key").orElse("").isEmpty();
+  public static boolean isLocked(JsonObject namespaceRecord) {
+    return !Json.text(namespaceRecord, "unlock_key").orElse("").isEmpty();
   }
 
   /** Returns whether the namespace is encrypted with its own keyring instead of the cluster's. */
   public static boolean hasSeparateKeyring(OpenSnapshot snapshot, String prefix) {
-    return snapshot.coreEntries().containsKey(prefix + Keyring.ENTRY)
+    return snapshot.coreEntries().containsKey(prefix + Keyring.ENTRY_KEY)
         || hasLostSeparateKeyring(snapshot, prefix);
   }
 
@@ -149,7 +149,10 @@ public final class Namespace {
    */
   public static boolean isBeingDeleted(OpenSnapshot snapshot, String key) {
     try {
-      return snapshot.coreJson(key).flatMap(stored -> Json.flag(stored, "tainted")).orElse(false);
+      return snapshot
+          .coreJson(key)
+          .flatMap(namespaceRecord -> Json.flag(namespaceRecord, "tainted"))
+          .orElse(false);
     } catch (IOException unreadable) {
       return false;
     }
@@ -168,7 +171,7 @@ public final class Namespace {
   }
 
   /** Returns the paths of the mounts that users enabled. */
-  public List<String> mountPaths() {
+  public List<String> printableUserMountPaths() {
     return mounts.stream()
         .filter(Mount::isUserMounted)
         .map(Mount::path)
@@ -211,16 +214,16 @@ public final class Namespace {
   }
 
   /** Returns the mount's entries that match the pattern, by storage key relative to the mount. */
-  public Map<String, JsonObject> readEntries(Mount mount, Pattern keys) throws IOException {
-    return read(storagePrefixOf(mount), keys);
+  public Map<String, JsonObject> readEntries(Mount mount, Pattern keyFilter) throws IOException {
+    return readJsonEntries(storagePrefixOf(mount), keyFilter);
   }
 
   /**
    * Throws if the mount was being disabled or moved when the snapshot was taken. See {@link
-   * #whyIncomplete}.
+   * #incompleteMountMessage}.
    */
   public void requireComplete(Mount mount) throws MissingFromSnapshotException {
-    Optional<String> reason = whyIncomplete(mount);
+    Optional<String> reason = incompleteMountMessage(mount);
     if (reason.isPresent()) {
       throw new MissingFromSnapshotException(reason.get());
     }
@@ -230,7 +233,7 @@ public final class Namespace {
    * Returns an error message if the mount was being disabled or moved, which removes its entries
    * one by one. Check this before you treat the mount's entries as complete.
    */
-  public Optional<String> whyIncomplete(Mount mount) {
+  public Optional<String> incompleteMountMessage(Mount mount) {
     if (!mount.isTainted() && !isAlsoInAnotherNamespace(mount)) {
       return Optional.empty();
     }
@@ -246,18 +249,21 @@ public final class Namespace {
    * namespaces while it moves the mount's entries from one to the other.
    */
   private boolean isAlsoInAnotherNamespace(Mount mount) {
-    String end = "/" + mount.uuid();
+    String uuidSuffix = "/" + mount.uuid();
     return snapshot.coreEntries().keySet().stream()
-        .filter(key -> key.endsWith(end) && key.matches(MountTables.STORAGE_KEY_REGEX))
+        .filter(key -> key.endsWith(uuidSuffix) && key.matches(MountTables.STORAGE_KEY_REGEX))
         .anyMatch(key -> !key.startsWith(storagePrefix + "core/"));
   }
 
   /** Returns whether users have stored nothing in a mount. */
-  public boolean isEmpty(Mount mount) throws IOException {
+  public boolean isMountEmpty(Mount mount) throws IOException {
     String prefix = storagePrefixOf(mount);
     try (EntryReader reader = openSnapshotReader()) {
       while (reader.next(prefix)) {
-        if (!mount.initialEntries().matcher(reader.key().substring(prefix.length())).matches()) {
+        if (!mount
+            .initialKeysPattern()
+            .matcher(reader.key().substring(prefix.length()))
+            .matches()) {
           return false;
         }
       }
@@ -267,30 +273,33 @@ public final class Namespace {
 
   /** Returns the namespace's ACL policies by name. */
   public Map<String, JsonObject> readPolicies() throws IOException {
-    return read(storagePrefix + "sys/policy/", Pattern.compile(".+"));
+    return readJsonEntries(storagePrefix + "sys/policy/", Pattern.compile(".+"));
   }
 
   /** Returns those of these policies that exist. It decrypts no others, which may be damaged. */
   public Map<String, JsonObject> readPolicies(Set<PolicyName> names) throws IOException {
-    return read(storagePrefix + "sys/policy/", name -> names.contains(new PolicyName(name)));
+    return readJsonEntries(
+        storagePrefix + "sys/policy/", name -> names.contains(new PolicyName(name)));
   }
 
   /** Returns OpenBao's workflows by their names. */
   public Map<String, JsonObject> readWorkflows() throws IOException {
-    return read(storagePrefix + WORKFLOWS_PREFIX, Pattern.compile("(?s).+"));
+    return readJsonEntries(storagePrefix + WORKFLOWS_PREFIX, Pattern.compile("(?s).+"));
   }
 
-  private Map<String, JsonObject> read(String prefix, Pattern keys) throws IOException {
-    return read(prefix, keys.asMatchPredicate());
+  private Map<String, JsonObject> readJsonEntries(String prefix, Pattern keyFilter)
+      throws IOException {
+    return readJsonEntries(prefix, keyFilter.asMatchPredicate());
   }
 
-  private Map<String, JsonObject> read(String prefix, Predicate<String> keys) throws IOException {
+  private Map<String, JsonObject> readJsonEntries(String prefix, Predicate<String> keyFilter)
+      throws IOException {
     Map<String, JsonObject> entries = new TreeMap<>();
     snapshot.scan(
         List.of(prefix),
         (key, content) -> {
           String name = key.substring(prefix.length());
-          if (keys.test(name)) {
+          if (keyFilter.test(name)) {
             entries.put(name, StoredJson.parse(key, content.read()));
           }
         });

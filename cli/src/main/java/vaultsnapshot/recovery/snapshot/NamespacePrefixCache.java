@@ -11,27 +11,27 @@ import org.jspecify.annotations.Nullable;
  * decrypt all namespace records.
  */
 public final class NamespacePrefixCache {
-  private @Nullable Map<String, String> byPath;
+  private @Nullable Map<String, String> cachedPrefixes;
 
-  private record Stored(String uuid, String path) {}
+  private record NamespaceRecord(String uuid, String path) {}
 
   /**
    * Returns the storage prefix of each namespace, by its path with a trailing slash. Leaves out the
    * root namespace, and the descendants of a namespace with its own unseal keys.
    */
-  synchronized Map<String, String> of(OpenSnapshot snapshot) throws IOException {
-    if (byPath == null) {
+  synchronized Map<String, String> prefixesByPath(OpenSnapshot snapshot) throws IOException {
+    if (cachedPrefixes == null) {
       Map<String, String> prefixes = new TreeMap<>();
       addChildren(snapshot, "", prefixes);
-      byPath = Collections.unmodifiableMap(prefixes);
+      cachedPrefixes = Collections.unmodifiableMap(prefixes);
     }
-    return byPath;
+    return cachedPrefixes;
   }
 
   private static void addChildren(
-      OpenSnapshot snapshot, String parent, Map<String, String> prefixes) throws IOException {
-    for (String key : snapshot.coreKeysUnder(parent + Namespace.CHILD_RECORDS_PREFIX)) {
-      Stored child = snapshot.readCore(key, Stored.class).orElseThrow();
+      OpenSnapshot snapshot, String parentPrefix, Map<String, String> prefixes) throws IOException {
+    for (String key : snapshot.coreKeysUnder(parentPrefix + Namespace.CHILD_RECORDS_PREFIX)) {
+      NamespaceRecord child = snapshot.readCoreAs(key, NamespaceRecord.class).orElseThrow();
       String prefix = "namespaces/" + child.uuid() + "/";
       prefixes.put(child.path(), prefix);
       if (!Namespace.hasSeparateKeyring(snapshot, prefix)) {

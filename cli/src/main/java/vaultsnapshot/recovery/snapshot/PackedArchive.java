@@ -6,15 +6,15 @@ import vaultsnapshot.core.archive.ArchiveContent;
 import vaultsnapshot.core.archive.ArchiveReader;
 
 /** An archive in the form that the server wrote, which each pass decompresses again. */
-public record PackedArchive(Bytes bytes) implements SealedSnapshot.Archive {
+public record PackedArchive(ByteSource byteSource) implements SealedSnapshot.Archive {
   /** The archive's bytes, which can be read repeatedly. */
   @FunctionalInterface
-  public interface Bytes {
+  public interface ByteSource {
     InputStream open() throws IOException;
   }
 
   @Override
   public ArchiveContent open() throws IOException {
-    return ArchiveReader.openUnverified(bytes.open());
+    return ArchiveReader.openUnverified(byteSource.open());
   }
 }

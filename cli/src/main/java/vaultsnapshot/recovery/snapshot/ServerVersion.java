@@ -19,36 +19,36 @@ public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
    * A storage key that identifies OpenBao, which writes it since 2.3. Vault's equivalent is {@code
    * core/master}.
    */
-  private static final String OPENBAO_KEY = "core/root-key";
+  private static final String OPENBAO_ROOT_KEY_ENTRY = "core/root-key";
 
-  private static final String VERSIONS = "core/versions/";
+  private static final String VERSIONS_PREFIX = "core/versions/";
 
   /**
    * A storage key that tells Vault 2.0 from OpenBao 2.0. Vault 2.0 writes it unless autopilot is
    * disabled, and OpenBao never does.
    */
-  private static final String VAULT_AUTOPILOT = "core/raft/autopilot/state";
+  private static final String VAULT_AUTOPILOT_ENTRY = "core/raft/autopilot/state";
 
   /**
    * The storage key of a policy that is built into Vault 2.0. Its presence tells Vault 2.0 from
    * OpenBao 2.0.
    */
-  public static final String VAULT_POLICY = "sys/policy/default-ceiling";
+  public static final String VAULT_POLICY_ENTRY = "sys/policy/default-ceiling";
 
-  private record Installed(@SerializedName("TimestampInstalled") Instant time) {}
+  private record VersionRecord(@SerializedName("TimestampInstalled") Instant time) {}
 
   /**
    * Returns the product, and the version that was installed most recently, according to the
    * snapshot's version history.
    */
   public static ServerVersion of(OpenSnapshot snapshot) throws IOException {
-    Instant newest = Instant.MIN;
+    Instant latestInstallTime = Instant.MIN;
     Optional<Version> number = Optional.empty();
-    for (String key : snapshot.coreKeysUnder(VERSIONS)) {
-      Instant installed = snapshot.readCore(key, Installed.class).orElseThrow().time();
-      if (installed.isAfter(newest)) {
-        newest = installed;
-        number = Optional.of(Version.parse(key.substring(VERSIONS.length())));
+    for (String key : snapshot.coreKeysUnder(VERSIONS_PREFIX)) {
+      Instant installedAt = snapshot.readCoreAs(key, VersionRecord.class).orElseThrow().time();
+      if (installedAt.isAfter(latestInstallTime)) {
+        latestInstallTime = installedAt;
+        number = Optional.of(Version.parse(key.substring(VERSIONS_PREFIX.length())));
       }
     }
     return new ServerVersion(isOpenBao(snapshot.coreEntries().keySet()), number);
@@ -58,33 +58,35 @@ public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
    * Returns the newest version that a cluster ever ran, judging by its storage keys in {@code
    * core/}.
    */
-  public static ServerVersion newest(Set<String> keys) {
+  public static ServerVersion highestEverRun(Set<String> coreKeys) {
     return new ServerVersion(
-        isOpenBao(keys),
-        keys.stream()
-            .filter(key -> key.startsWith(VERSIONS))
-            .map(key -> Version.parse(key.substring(VERSIONS.length())))
+        isOpenBao(coreKeys),
+        coreKeys.stream()
+            .filter(key -> key.startsWith(VERSIONS_PREFIX))
+            .map(key -> Version.parse(key.substring(VERSIONS_PREFIX.length())))
             .max(Comparator.naturalOrder()));
   }
 
-  /** Detects OpenBao from the storage keys in {@code core/}, and from {@link #VAULT_POLICY}. */
-  public static boolean isOpenBao(Set<String> keys) {
-    return hasOpenBaosForm(keys) || isOpenBao20(keys);
+  /**
+   * Detects OpenBao from the storage keys in {@code core/}, and from {@link #VAULT_POLICY_ENTRY}.
+   */
+  public static boolean isOpenBao(Set<String> coreKeys) {
+    return hasOpenBaoLayout(coreKeys) || isOpenBaoVersion2Point0(coreKeys);
   }
 
-  private static boolean hasOpenBaosForm(Set<String> keys) {
-    return keys.contains(OPENBAO_KEY) || !MountTables.areSingleEntries(keys);
+  private static boolean hasOpenBaoLayout(Set<String> coreKeys) {
+    return coreKeys.contains(OPENBAO_ROOT_KEY_ENTRY) || !MountTables.areSingleEntries(coreKeys);
   }
 
   /**
    * Detects OpenBao 2.0, which uses Vault 1.14's storage format: the version is 2.0, but the
    * entries that Vault 2.0 writes are missing.
    */
-  public static boolean isOpenBao20(Set<String> keys) {
-    return !hasOpenBaosForm(keys)
-        && !keys.contains(VAULT_AUTOPILOT)
-        && !keys.contains(VAULT_POLICY)
-        && keys.stream().anyMatch(key -> key.startsWith(VERSIONS + "2.0."));
+  public static boolean isOpenBaoVersion2Point0(Set<String> coreKeys) {
+    return !hasOpenBaoLayout(coreKeys)
+        && !coreKeys.contains(VAULT_AUTOPILOT_ENTRY)
+        && !coreKeys.contains(VAULT_POLICY_ENTRY)
+        && coreKeys.stream().anyMatch(key -> key.startsWith(VERSIONS_PREFIX + "2.0."));
   }
 
   /**
@@ -106,19 +108,20 @@ public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
     // A missing number counts as oldest, because only servers before Vault 1.9 store none.
     return other.isOpenBao == isOpenBao
         && other.number.isPresent()
-        && (number.isEmpty() || release(other.number.get()).compareTo(release(number.get())) > 0);
+        && (number.isEmpty()
+            || withoutSuffix(other.number.get()).compareTo(withoutSuffix(number.get())) > 0);
   }
 
   /** Returns the version without its patch number, such as 2.7. */
-  public ServerVersion minor() {
+  public ServerVersion withoutPatch() {
     return new ServerVersion(
         isOpenBao,
-        number.map(
-            whole -> Version.parse(whole.toString().replaceFirst("^(\\d+\\.\\d+).*", "$1"))));
+        number.map(fullVersion ->
+            Version.parse(fullVersion.toString().replaceFirst("^(\\d+\\.\\d+).*", "$1"))));
   }
 
   /** Strips suffixes such as +ent, because Java would order 1.19.0+ent before 1.19.0. */
-  private static Version release(Version version) {
+  private static Version withoutSuffix(Version version) {
     return Version.parse(version.toString().replaceFirst("[-+].*", ""));
   }
 

@@ -18,8 +18,8 @@ public final class ParallelCalls {
   /** The default number of concurrent calls, most of which are requests to Vault. */
   public static final int DEFAULT_THREADS = VaultClient.DEFAULT_PARALLELISM;
 
-  private final ExecutorService threads;
-  private final CompletionService<Boolean> results;
+  private final ExecutorService executor;
+  private final CompletionService<Boolean> completionService;
 
   /**
    * The number of unfinished calls above which adding a call blocks. This limits the memory of
@@ -27,37 +27,38 @@ public final class ParallelCalls {
    */
   private final int maxPending;
 
-  private int pending;
+  private int pendingCount;
 
-  private ParallelCalls(int count) {
-    this.threads = Executors.newFixedThreadPool(count);
-    this.results = new ExecutorCompletionService<>(threads);
-    this.maxPending = count + 2 * DEFAULT_THREADS;
+  private ParallelCalls(int threadCount) {
+    this.executor = Executors.newFixedThreadPool(threadCount);
+    this.completionService = new ExecutorCompletionService<>(executor);
+    this.maxPending = threadCount + 2 * DEFAULT_THREADS;
   }
 
   /**
-   * Runs the calls that {@code source} adds, and waits for all of them.
+   * Runs the calls that {@code callProducer} adds, and waits for all of them.
    *
    * @throws IOException if a call failed. The remaining calls are then interrupted
    */
-  public static void run(Receiver<ParallelCalls> source) throws IOException, InterruptedException {
-    run(DEFAULT_THREADS, source);
+  public static void run(Receiver<ParallelCalls> callProducer)
+      throws IOException, InterruptedException {
+    run(DEFAULT_THREADS, callProducer);
   }
 
   /**
-   * Runs the calls that {@code source} adds, at most {@code threads} at a time, and waits for all
-   * of them.
+   * Runs the calls that {@code callProducer} adds, at most {@code threadCount} at a time, and waits
+   * for all of them.
    */
-  public static void run(int threads, Receiver<ParallelCalls> source)
+  public static void run(int threadCount, Receiver<ParallelCalls> callProducer)
       throws IOException, InterruptedException {
-    ParallelCalls calls = new ParallelCalls(threads);
+    ParallelCalls calls = new ParallelCalls(threadCount);
     try {
-      source.accept(calls);
-      calls.awaitAllBut(0);
+      callProducer.accept(calls);
+      calls.awaitPendingAtMost(0);
     } finally {
-      calls.threads.shutdownNow();
+      calls.executor.shutdownNow();
       // Wait for running calls, so that nothing is written after the caller reports its result.
-      calls.threads.close();
+      calls.executor.close();
     }
   }
 
@@ -67,23 +68,25 @@ public final class ParallelCalls {
    * @throws IOException if an earlier call failed
    */
   public void add(IoRunnable call) throws IOException, InterruptedException {
-    awaitAllBut(maxPending);
-    pending++;
-    results.submit(() -> {
+    awaitPendingAtMost(maxPending);
+    pendingCount++;
+    completionService.submit(() -> {
       call.run();
       return true;
     });
   }
 
   /**
-   * Waits until at most {@code others} calls are unfinished. Also checks every call that has
-   * already finished, so that a failure is thrown before many more calls start.
+   * Waits until at most {@code allowedPending} calls are unfinished. Also checks every call that
+   * has already finished, so that a failure is thrown before many more calls start.
    */
-  private void awaitAllBut(int others) throws IOException, InterruptedException {
-    Future<Boolean> done;
-    while ((done = pending > others ? results.take() : results.poll()) != null) {
-      pending--;
-      Task.await(done);
+  private void awaitPendingAtMost(int allowedPending) throws IOException, InterruptedException {
+    Future<Boolean> finishedCall;
+    while ((finishedCall =
+            pendingCount > allowedPending ? completionService.take() : completionService.poll())
+        != null) {
+      pendingCount--;
+      Task.await(finishedCall);
     }
   }
 }

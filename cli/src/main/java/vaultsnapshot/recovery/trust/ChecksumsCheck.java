@@ -9,21 +9,22 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 final class ChecksumsCheck {
   private ChecksumsCheck() {}
 
-  static TrustFinding findingFor(SealedSnapshot sealed, OpenSnapshot opened) throws IOException {
-    TrustFinding twoKeys =
+  static TrustFinding findingFor(SealedSnapshot sealedSnapshot, OpenSnapshot openSnapshot)
+      throws IOException {
+    TrustFinding twoKeysFinding =
         new TrustFinding(CheckResult.TWO_SEAL_KEYS, SnapshotWarning.TWO_SEAL_KEYS.note());
-    return switch (opened.authenticity()) {
+    return switch (openSnapshot.authenticity()) {
       case AUTHENTIC -> new TrustFinding(CheckResult.AUTHENTIC);
-      case TWO_SEAL_KEYS -> twoKeys;
+      case TWO_SEAL_KEYS -> twoKeysFinding;
       case SPARE_KEY ->
           new TrustFinding(CheckResult.SPARE_KEY_USED, SnapshotWarning.SPARE_KEY_USED.note());
       case UNCHECKED ->
-          sealed.hasTwoStaticKeyIds()
-              ? twoKeys
+          sealedSnapshot.hasTwoStaticKeyIds()
+              ? twoKeysFinding
               : new TrustFinding(
                   CheckResult.SEAL_KEY_UNAVAILABLE,
                   SnapshotWarning.SEAL_KEY_UNAVAILABLE.note(
-                      sealed.seal().type(), sealed.seal().keyId()));
+                      sealedSnapshot.seal().type(), sealedSnapshot.seal().keyId()));
     };
   }
 }

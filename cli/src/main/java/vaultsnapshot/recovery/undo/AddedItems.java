@@ -26,33 +26,33 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * The items that an incident created, and that its undo keeps. Users delete items by the listed
  * paths, so a revert lists current names, and omits deleted items.
  *
- * @param current a fresh snapshot of the cluster
+ * @param freshSnapshot a fresh snapshot of the cluster
  */
-record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot current) {
+record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot freshSnapshot) {
   /**
    * The record formats in which each item has its own storage key, so that a missing key means that
    * the item was deleted.
    */
-  private static final Set<Form> FORMS_WITH_OWN_KEY = Set.of(Form.JSON, Form.APP_ROLE);
+  private static final Set<Form> FORMS_WITH_KEY_PER_ITEM = Set.of(Form.JSON, Form.APP_ROLE);
 
   /** Returns the current paths of the created items that match the selection. */
   List<FullPath> pathsSelectedBy(UndoSelection selection) throws IOException {
     boolean isRevert = states.mode.revertsEarlierRun();
     // What a run created can still grant access, even if it is excluded from the revert.
-    UndoSelection listed = isRevert ? selection.withoutExclusions() : selection;
-    List<ChangedItem> created =
+    UndoSelection selectionToList = isRevert ? selection.withoutExclusions() : selection;
+    List<ChangedItem> createdItems =
         changes.stream()
             .filter(
                 item -> item.change().kind() == Change.Kind.ADDED && !item.change().createdAgain())
             .toList();
-    Set<String> deleted = isRevert ? findDeletedKeys(created) : Set.of();
-    Map<FullPath, Optional<FullPath>> identities = currentPathsOfIdentities();
-    return created.stream()
-        .filter(item -> !deleted.contains(item.parsedKey().storageKey()))
+    Set<String> deletedKeys = isRevert ? findDeletedKeys(createdItems) : Set.of();
+    Map<FullPath, Optional<FullPath>> currentIdentityPaths = currentPathsOfIdentities();
+    return createdItems.stream()
+        .filter(item -> !deletedKeys.contains(item.parsedKey().storageKey()))
         .flatMap(item -> item.paths().stream().sorted().limit(1))
         .map(FullPath::new)
-        .filter(path -> listed.wants(ItemRef.of("", path)))
-        .flatMap(path -> identities.getOrDefault(path, Optional.of(path)).stream())
+        .filter(path -> selectionToList.wants(ItemRef.of("", path)))
+        .flatMap(path -> currentIdentityPaths.getOrDefault(path, Optional.of(path)).stream())
         .toList();
   }
 
@@ -68,11 +68,12 @@ record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot cu
     Set<String> keys =
         items.stream()
             .map(ChangedItem::parsedKey)
-            .filter(parsedKey -> FORMS_WITH_OWN_KEY.contains(parsedKey.type().form()))
+            .filter(parsedKey -> FORMS_WITH_KEY_PER_ITEM.contains(parsedKey.type().form()))
             .filter(parsedKey -> prefixes.contains(parsedKey.mountStoragePrefix()))
             .map(ParsedStorageKey::storageKey)
             .collect(Collectors.toCollection(HashSet::new));
-    KnownDamage.withDamagedRecords(current).scan(Set.copyOf(keys), (key, _) -> keys.remove(key));
+    KnownDamage.withDamagedRecords(freshSnapshot)
+        .scan(Set.copyOf(keys), (key, _) -> keys.remove(key));
     return keys;
   }
 
@@ -84,15 +85,18 @@ record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot cu
   private Map<FullPath, Optional<FullPath>> currentPathsOfIdentities() {
     Map<FullPath, Optional<FullPath>> paths = new HashMap<>();
     for (MountState mount : states.after.mounts().values()) {
-      IdentityStore before = states.before.identitiesIn(mount.storagePrefix());
-      IdentityStore now = states.now.identitiesIn(mount.storagePrefix());
+      IdentityStore identitiesBefore = states.before.identitiesIn(mount.storagePrefix());
+      IdentityStore identitiesNow = states.now.identitiesIn(mount.storagePrefix());
       for (Identity identity : states.after.identitiesIn(mount.storagePrefix()).all()) {
         paths.put(
             mount.path().resolve(identity.path()),
-            now.get(identity.id())
+            identitiesNow
+                .get(identity.id())
                 .or(() ->
-                    now.namesakeOf(identity).filter(other -> before.get(other.id()).isEmpty()))
-                .map(found -> mount.path().resolve(found.path())));
+                    identitiesNow
+                        .findWithSameName(identity)
+                        .filter(other -> identitiesBefore.get(other.id()).isEmpty()))
+                .map(currentIdentity -> mount.path().resolve(currentIdentity.path())));
       }
     }
     return paths;

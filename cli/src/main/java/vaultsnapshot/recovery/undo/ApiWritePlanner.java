@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
-import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.write.Repairs;
 import vaultsnapshot.recovery.write.api.KvVersionLimits;
@@ -34,20 +34,20 @@ import vaultsnapshot.recovery.write.api.KvVersionLimits;
  * exactly: KV secrets, settings, quotas and follow-up requests.
  */
 final class ApiWritePlanner {
-  private final SnapshotMounts fresh;
-  private final List<WantedWrite> all;
+  private final SnapshotMounts freshMounts;
+  private final List<WantedWrite> wantedWrites;
 
   /**
    * The settings that each KV engine will have when its secrets are written, by mount UUID. These
    * are the reverted settings if the undo reverts them, and otherwise the current ones, which
-   * {@link #settingsOf} reads on first use.
+   * {@link #loadSettingsOf} reads on first use.
    */
   private final Map<String, JsonObject> settingsByEngine = new HashMap<>();
 
-  ApiWritePlanner(SnapshotMounts fresh, List<WantedWrite> all) {
-    this.fresh = fresh;
-    this.all = all;
-    for (WantedWrite write : all) {
+  ApiWritePlanner(SnapshotMounts freshMounts, List<WantedWrite> wantedWrites) {
+    this.freshMounts = freshMounts;
+    this.wantedWrites = wantedWrites;
+    for (WantedWrite write : wantedWrites) {
       if (write instanceof WantedWrite.Settings settings
           && settings.type().form() == RecordType.Form.KV_SETTINGS) {
         settingsByEngine.put(settings.mount().uuid(), settings.wanted());
@@ -61,8 +61,8 @@ final class ApiWritePlanner {
         new KvVersionLimits(
             now.map(SecretState::settings).orElse(Json.of()),
             secret.settings(),
-            settingsOf(secret.mount()));
-    return PlannedWrite.simple(
+            loadSettingsOf(secret.mount()));
+    return PlannedWrite.throughApi(
         secret,
         now.isPresent()
             ? describeUpdate(secret, now.get(), limits)
@@ -76,7 +76,7 @@ final class ApiWritePlanner {
     if (!secret.revertsValue()) {
       remarks.add(SideEffect.METADATA_ONLY.note());
     }
-    destroyedSource(secret).ifPresent(remarks::add);
+    destroyedVersionNote(secret).ifPresent(remarks::add);
     limits.expiryNote().filter(_ -> secret.revertsValue()).ifPresent(remarks::add);
     return Difference.of(State.MISSING, remarks);
   }
@@ -86,33 +86,34 @@ final class ApiWritePlanner {
       WantedWrite.KvSecret secret, SecretState now, KvVersionLimits limits)
       throws IOException, InterruptedException {
     List<FieldDiff> settings =
-        FieldDiffs.between(SecretState.FIELDS, now.settings(), secret.settings());
+        FieldDiffs.between(SecretState.FIELD_RULES, now.settings(), secret.settings());
     List<FieldDiff> fields = new ArrayList<>();
-    if (secret.revertsValue() && isReadable(now)) {
+    if (secret.revertsValue() && hasCurrentValue(now)) {
       fields.addAll(
-          FieldDiffs.ofSecret(now.entryHashes(), secret.old().entryHashes(), Integer::equals));
+          FieldDiffs.betweenSecrets(
+              now.entryHashes(), secret.old().entryHashes(), Integer::equals));
     }
     fields.addAll(settings);
 
     List<Note> remarks = new ArrayList<>(describeLosses(secret, now, limits));
-    destroyedSource(secret).ifPresent(remarks::add);
-    if (!isReadable(now) && fields.isEmpty() && !hasVersions(now)) {
+    destroyedVersionNote(secret).ifPresent(remarks::add);
+    if (!hasCurrentValue(now) && fields.isEmpty() && !hasVersions(now)) {
       remarks.add(SideEffect.HAS_NO_VERSION.note());
     }
     limits.expiryNote().filter(_ -> secret.revertsValue()).ifPresent(remarks::add);
 
-    State state = secret.revertsValue() && !isReadable(now) ? State.MISSING : State.DIFFERENT;
+    State state = secret.revertsValue() && !hasCurrentValue(now) ? State.MISSING : State.DIFFERENT;
     boolean keepsHistory = settings.isEmpty() && keepsCurrentValue(now, limits);
     return Difference.of(state, remarks)
         .withFields(state, fields)
         .withEffectOnHistory(keepsHistory)
         .withFormerVersion(formerVersion(secret, now, limits))
-        .withLiveValuesHashed(List.of(now.hash(), now.settings()));
+        .withLiveValuesHashed(List.of(now.valueHash(), now.settings()));
   }
 
   /** Returns whether the secret has a current value that isn't deleted. */
-  private static boolean isReadable(SecretState secret) {
-    return secret.hash().isPresent();
+  private static boolean hasCurrentValue(SecretState secret) {
+    return secret.valueHash().isPresent();
   }
 
   /** Returns false for a KV v1 secret, and for KV v2 metadata to which no value was written yet. */
@@ -124,15 +125,15 @@ final class ApiWritePlanner {
   private boolean keepsCurrentValue(SecretState now, KvVersionLimits limits)
       throws IOException, InterruptedException {
     if (!hasVersions(now)) {
-      return !isReadable(now); // KV v1 overwrites the value.
+      return !hasCurrentValue(now); // KV v1 overwrites the value.
     }
-    return limits.surelyKeepsCurrentVersion(() -> ServerVersion.of(fresh.snapshot()));
+    return limits.surelyKeepsCurrentVersion(() -> ServerVersion.of(freshMounts.snapshot()));
   }
 
   /** Returns what the write does to the secret's current value and older versions. */
   private static List<Note> describeLosses(
       WantedWrite.KvSecret secret, SecretState now, KvVersionLimits limits) {
-    boolean replacesValue = secret.revertsValue() && isReadable(now);
+    boolean replacesValue = secret.revertsValue() && hasCurrentValue(now);
     boolean losesValue = replacesValue && (!hasVersions(now) || limits.losesCurrentVersion());
     List<Note> losses = new ArrayList<>();
     if (replacesValue && now.hasDeletionTime() && !secret.old().hasDeletionTime()) {
@@ -154,7 +155,7 @@ final class ApiWritePlanner {
     return losses;
   }
 
-  private static Optional<Note> destroyedSource(WantedWrite.KvSecret secret) {
+  private static Optional<Note> destroyedVersionNote(WantedWrite.KvSecret secret) {
     return secret.isFromDestroyedVersion()
         ? Optional.of(SideEffect.FROM_DESTROYED_VERSION.note(secret.old().version()))
         : Optional.empty();
@@ -164,7 +165,7 @@ final class ApiWritePlanner {
   private Optional<FormerVersion> formerVersion(
       WantedWrite.KvSecret secret, SecretState now, KvVersionLimits limits)
       throws IOException, InterruptedException {
-    boolean replacesVersion = secret.revertsValue() && hasVersions(now) && isReadable(now);
+    boolean replacesVersion = secret.revertsValue() && hasVersions(now) && hasCurrentValue(now);
     if (!replacesVersion || !keepsCurrentValue(now, limits)) {
       return Optional.empty();
     }
@@ -177,59 +178,60 @@ final class ApiWritePlanner {
   }
 
   /** Returns the settings under which the secrets are written, by their engine's mount UUID. */
-  Map<String, JsonObject> engineSettings() throws IOException {
+  Map<String, JsonObject> loadEngineSettings() throws IOException {
     Map<String, JsonObject> settings = new HashMap<>();
-    for (WantedWrite write : all) {
+    for (WantedWrite write : wantedWrites) {
       if (write instanceof WantedWrite.KvSecret secret) {
-        settings.put(secret.mount().uuid(), settingsOf(secret.mount()));
+        settings.put(secret.mount().uuid(), loadSettingsOf(secret.mount()));
       }
     }
     return settings;
   }
 
-  private JsonObject settingsOf(NamespacedMount engine) throws IOException {
+  private JsonObject loadSettingsOf(NamespacedMount engine) throws IOException {
     if (!settingsByEngine.containsKey(engine.uuid())) {
       settingsByEngine.put(
           engine.uuid(),
-          new KvSecrets(fresh.namespaceContaining(engine)).engineSettings(engine.entry()));
+          new KvSecretReader(freshMounts.namespaceContaining(engine))
+              .engineSettings(engine.entry()));
     }
     return settingsByEngine.getOrDefault(engine.uuid(), Json.of());
   }
 
   static PlannedWrite plan(WantedWrite.Settings settings) {
-    return PlannedWrite.simple(
+    return PlannedWrite.throughApi(
         settings,
         describeFieldChanges(settings.type().fieldRules(), settings.current(), settings.wanted()));
   }
 
   static PlannedWrite plan(WantedWrite.Quota quota) {
     FieldRules rules = quota.wanted().fieldRules();
-    JsonObject old = normalizedQuotaFields(quota.wanted());
+    JsonObject wantedFields = normalizedQuotaFields(quota.wanted());
     Difference difference =
         quota
             .current()
-            .map(now -> describeFieldChanges(rules, normalizedQuotaFields(now), old))
+            .map(now -> describeFieldChanges(rules, normalizedQuotaFields(now), wantedFields))
             .orElse(Difference.MISSING);
     if (difference.state() == State.SAME) {
       // The merge wants a write although the fields match, so the quota applies to another mount
       // than before the incident.
       difference = Difference.of(State.DIFFERENT, List.of(SideEffect.REATTACHES_QUOTA.note()));
     }
-    return PlannedWrite.simple(quota, difference);
+    return PlannedWrite.throughApi(quota, difference);
   }
 
   static PlannedWrite plan(WantedWrite.FollowUp followUp) {
-    return PlannedWrite.simple(
+    return PlannedWrite.throughApi(
         followUp,
         switch (followUp) {
-          case WantedWrite.Repair repair -> Repairs.describe(repair);
-          case WantedWrite.CancelDeletions kept ->
+          case WantedWrite.Repair repair -> Repairs.differenceOf(repair);
+          case WantedWrite.CancelDeletions cancellation ->
               Difference.of(
                       State.DIFFERENT,
                       List.of(
                           SideEffect.UNDELETES_VERSIONS.noteWithValues(
-                              kept.deletionTimes().keySet())))
-                  .withLiveValuesHashed(kept.deletionTimes());
+                              cancellation.deletionTimes().keySet())))
+                  .withLiveValuesHashed(cancellation.deletionTimes());
         });
   }
 
@@ -246,11 +248,11 @@ final class ApiWritePlanner {
   }
 
   private static Difference describeFieldChanges(
-      FieldRules rules, JsonObject now, JsonObject wanted) {
-    return Difference.ofFields(State.DIFFERENT, FieldDiffs.between(rules, now, wanted))
+      FieldRules rules, JsonObject now, JsonObject wantedFields) {
+    return Difference.ofFields(State.DIFFERENT, FieldDiffs.between(rules, now, wantedFields))
         .withLiveValuesHashed(
-            rules.differingFields(now, wanted).stream()
-                .map(field -> rules.valueOf(now, field))
+            rules.differingFields(now, wantedFields).stream()
+                .map(field -> rules.normalizedValue(now, field))
                 .toList());
   }
 }

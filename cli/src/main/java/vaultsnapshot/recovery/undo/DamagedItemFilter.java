@@ -15,7 +15,7 @@ import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
-import vaultsnapshot.recovery.snapshot.damage.UnreadableItems.Unreadable;
+import vaultsnapshot.recovery.snapshot.damage.UnreadableItems.UnreadableItem;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
@@ -23,71 +23,74 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * deleted.
  */
 final class DamagedItemFilter {
-  private final Set<Unreadable> ofIncident;
-  private final Set<Unreadable> all;
+  private final Set<UnreadableItem> damagedIncidentItems;
+  private final Set<UnreadableItem> allDamagedItems;
 
   /**
    * Collects the damaged items in the incident's two snapshots and in the running cluster.
    *
-   * @param ofSnapshots the items that are unreadable in the snapshot from before the incident or in
-   *     the one from after it
+   * @param unreadableInSnapshots the items that are unreadable in the snapshot from before the
+   *     incident or in the one from after it
    */
   DamagedItemFilter(
-      List<Unreadable> ofSnapshots,
+      List<UnreadableItem> unreadableInSnapshots,
       List<ChangedItem> changes,
-      OpenSnapshot from,
-      OpenSnapshot fresh)
+      OpenSnapshot olderSnapshot,
+      OpenSnapshot freshSnapshot)
       throws IOException {
-    ofIncident = new LinkedHashSet<>(ofSnapshots);
-    all = new HashSet<>(ofSnapshots);
-    for (Unreadable item : new UnreadableItems(from, List.of(KnownDamage.hiddenBy(fresh))).all()) {
-      all.add(item);
+    damagedIncidentItems = new LinkedHashSet<>(unreadableInSnapshots);
+    allDamagedItems = new HashSet<>(unreadableInSnapshots);
+    for (UnreadableItem item :
+        new UnreadableItems(olderSnapshot, List.of(KnownDamage.hiddenByView(freshSnapshot)))
+            .all()) {
+      allDamagedItems.add(item);
       if (changes.stream().anyMatch(change -> touches(change, item))) {
-        ofIncident.add(item);
+        damagedIncidentItems.add(item);
       }
     }
   }
 
-  private static boolean touches(ChangedItem change, Unreadable item) {
+  private static boolean touches(ChangedItem change, UnreadableItem item) {
     return change.paths().stream()
         .anyMatch(path ->
             item.covers(path) || (change.change().isMount() && item.path().startsWith(path)));
   }
 
-  UndoSelection removeFrom(UndoSelection selection) {
-    Set<FullPath> prefixes = new HashSet<>(selection.excluded());
-    Set<FullPath> items = new HashSet<>();
-    for (Unreadable item : all) {
+  UndoSelection excludeDamagedItems(UndoSelection selection) {
+    Set<FullPath> excludedPrefixes = new HashSet<>(selection.excludedPaths());
+    Set<FullPath> excludedItemPaths = new HashSet<>();
+    for (UnreadableItem item : allDamagedItems) {
       FullPath path = new FullPath(item.path());
       // Leave out a single item by its exact path. An ordinary exclusion of "a/b" would also
       // exclude everything under "a/b/".
-      (path.isPrefix() ? prefixes : items).add(path);
+      (path.isPrefix() ? excludedPrefixes : excludedItemPaths).add(path);
     }
     return new UndoSelection(
         selection.namespace(),
         selection.paths(),
         selection.exactPaths(),
-        prefixes,
-        selection.oldCredentials(),
+        excludedPrefixes,
+        selection.oldCredentialPaths(),
         selection.unwritableIds(),
-        selection.leftOut().and(PathsLeftOut.excluding(items)));
+        selection.pathsLeftOut().mergedWith(PathsLeftOut.excluding(excludedItemPaths)));
   }
 
   /**
    * Returns the selected items that the incident changed, or may have changed, but that can't be
    * reverted because they are damaged.
    */
-  List<UnrevertedChange> leftovers(UndoSelection selection) {
-    List<UnrevertedChange> unreverted = new ArrayList<>();
-    for (Unreadable each : ofIncident) {
-      ItemRef item = ItemRef.of(each.path(), new FullPath(each.path()));
+  List<UnrevertedChange> unrevertedChanges(UndoSelection selection) {
+    List<UnrevertedChange> unrevertedChanges = new ArrayList<>();
+    for (UnreadableItem damagedItem : damagedIncidentItems) {
+      ItemRef item = ItemRef.of(damagedItem.path(), new FullPath(damagedItem.path()));
       if (selection.wants(item)
           || (item.path().isPrefix()
               && selection.wantsPartOf(item.path())
               && !selection.excludes(item))) {
-        unreverted.add(new UnrevertedChange(item, MergeSkipReason.of(each), List.of()));
+        unrevertedChanges.add(
+            new UnrevertedChange(item, MergeSkipReason.of(damagedItem), List.of()));
       }
     }
-    return unreverted;
+    return unrevertedChanges;
   }
 }

@@ -28,11 +28,11 @@ public final class DeletedMountOrKey {
   private final ChangedItem item;
 
   /** The transit key as stored in the snapshot from before the incident. Empty for a mount. */
-  private final Optional<ItemPart> key;
+  private final Optional<ItemPart> transitKey;
 
-  private DeletedMountOrKey(ChangedItem item, Optional<ItemPart> key) {
+  private DeletedMountOrKey(ChangedItem item, Optional<ItemPart> transitKey) {
     this.item = item;
-    this.key = key;
+    this.transitKey = transitKey;
   }
 
   /** Returns the deleted mounts and transit keys that a plan recovers. */
@@ -40,7 +40,7 @@ public final class DeletedMountOrKey {
       throws IOException {
     Set<String> paths =
         plan.changes().stream().map(change -> change.path().text()).collect(Collectors.toSet());
-    List<ChangedItem> lost =
+    List<ChangedItem> deletedItems =
         incident.changes().stream()
             .filter(item -> item.change().isMount() || item.parsedKey().isTransitKey())
             .filter(item -> item.change().kind() != Change.Kind.ADDED)
@@ -48,27 +48,27 @@ public final class DeletedMountOrKey {
             .filter(
                 item -> item.change().kind() == Change.Kind.DELETED || item.change().createdAgain())
             .toList();
-    OpenSnapshot from = incident.older().snapshot();
-    Set<String> keys =
-        lost.stream()
+    OpenSnapshot olderSnapshot = incident.olderMounts().snapshot();
+    Set<String> storageKeys =
+        deletedItems.stream()
             .map(ChangedItem::parsedKey)
             .filter(ParsedStorageKey::isTransitKey)
             .map(ParsedStorageKey::storageKey)
             .collect(Collectors.toSet());
-    Map<String, byte[]> records = from.readAll(keys);
+    Map<String, byte[]> records = olderSnapshot.readRecords(storageKeys);
     List<DeletedMountOrKey> originals = new ArrayList<>();
-    for (ChangedItem item : lost) {
+    for (ChangedItem item : deletedItems) {
       byte[] record = records.get(item.parsedKey().storageKey());
       if (item.change().isMount()) {
         originals.add(new DeletedMountOrKey(item, Optional.empty()));
       } else if (record != null) {
-        originals.add(new DeletedMountOrKey(item, Optional.of(read(item, record))));
+        originals.add(new DeletedMountOrKey(item, Optional.of(parseTransitKey(item, record))));
       }
     }
     return originals;
   }
 
-  private static ItemPart read(ChangedItem item, byte[] record) {
+  private static ItemPart parseTransitKey(ChangedItem item, byte[] record) {
     return RecordReader.read(item.parsedKey(), record, Instant.EPOCH).getFirst();
   }
 
@@ -78,7 +78,7 @@ public final class DeletedMountOrKey {
    */
   @FunctionalInterface
   public interface PresenceCheck {
-    List<DeletedMountOrKey> read(int index, List<DeletedMountOrKey> originals)
+    List<DeletedMountOrKey> findPresent(int snapshotIndex, List<DeletedMountOrKey> originals)
         throws IOException, InterruptedException;
   }
 
@@ -86,39 +86,40 @@ public final class DeletedMountOrKey {
    * Finds the last snapshot that still contains each deleted mount or transit key. Once deleted,
    * they never reappear, so this is a binary search.
    *
-   * @param count the number of snapshots that were taken during the incident. Their indexes are in
-   *     chronological order
+   * @param snapshotCount the number of snapshots that were taken during the incident. Their indexes
+   *     are in chronological order
    * @return the index of that snapshot, by the path of the mount or key. Paths that no snapshot
    *     contains are omitted
    */
-  public static Map<String, Integer> findLast(
-      List<DeletedMountOrKey> originals, int count, PresenceCheck snapshots)
+  public static Map<String, Integer> findLastSnapshotIndexes(
+      List<DeletedMountOrKey> originals, int snapshotCount, PresenceCheck presenceCheck)
       throws IOException, InterruptedException {
-    Map<String, Integer> last = new TreeMap<>();
-    search(originals, 0, count, snapshots, last);
-    return last;
+    Map<String, Integer> lastIndexByPath = new TreeMap<>();
+    binarySearch(originals, 0, snapshotCount, presenceCheck, lastIndexByPath);
+    return lastIndexByPath;
   }
 
-  private static void search(
+  private static void binarySearch(
       List<DeletedMountOrKey> originals,
       int start,
       int end,
-      PresenceCheck snapshots,
-      Map<String, Integer> last)
+      PresenceCheck presenceCheck,
+      Map<String, Integer> lastIndexByPath)
       throws IOException, InterruptedException {
     if (originals.isEmpty() || start >= end) {
       return;
     }
     int middle = (start + end) / 2;
-    List<DeletedMountOrKey> there = snapshots.read(middle, originals);
-    there.forEach(original -> last.put(original.item.change().path(), middle));
-    search(there, middle + 1, end, snapshots, last);
-    search(
-        originals.stream().filter(original -> !there.contains(original)).toList(),
+    List<DeletedMountOrKey> presentOriginals = presenceCheck.findPresent(middle, originals);
+    presentOriginals.forEach(
+        original -> lastIndexByPath.put(original.item.change().path(), middle));
+    binarySearch(presentOriginals, middle + 1, end, presenceCheck, lastIndexByPath);
+    binarySearch(
+        originals.stream().filter(original -> !presentOriginals.contains(original)).toList(),
         start,
         middle,
-        snapshots,
-        last);
+        presenceCheck,
+        lastIndexByPath);
   }
 
   /**
@@ -134,19 +135,20 @@ public final class DeletedMountOrKey {
             .map(mounts::storagePrefixOf)
             .collect(Collectors.toSet());
     Map<String, byte[]> records =
-        snapshot.readAll(
+        snapshot.readRecords(
             originals.stream()
-                .flatMap(original -> original.key.stream())
-                .map(key -> key.parsedKey().storageKey())
+                .flatMap(original -> original.transitKey.stream())
+                .map(transitKey -> transitKey.parsedKey().storageKey())
                 .collect(Collectors.toSet()));
-    return originals.stream().filter(original -> original.isIn(prefixes, records)).toList();
+    return originals.stream().filter(original -> original.isPresentIn(prefixes, records)).toList();
   }
 
-  private boolean isIn(Set<String> mountPrefixes, Map<String, byte[]> records) {
-    if (key.isEmpty()) {
+  private boolean isPresentIn(Set<String> mountPrefixes, Map<String, byte[]> records) {
+    if (transitKey.isEmpty()) {
       return item.ids().stream().anyMatch(mountPrefixes::contains);
     }
     byte[] record = records.get(item.parsedKey().storageKey());
-    return record != null && !ItemComparison.forward(key.get(), read(item, record)).isRecreated();
+    return record != null
+        && !ItemComparison.forward(transitKey.get(), parseTransitKey(item, record)).isRecreated();
   }
 }

@@ -25,28 +25,33 @@ import vaultsnapshot.vault.DataApi;
  * that have since been revoked.
  */
 record FollowUpFinder(
-    SnapshotMounts older, ThreeStates states, CurrentCluster cluster, UndoSelection selection) {
+    SnapshotMounts olderMounts,
+    ThreeStates states,
+    CurrentCluster cluster,
+    UndoSelection selection) {
 
   /**
    * Returns the selected CAs that the incident deleted and that their parent CA has since revoked.
    * They are only reported, because a revocation can't be undone.
    */
   List<UnrevertedChange> findRevokedCas() throws IOException, InterruptedException {
-    LiveMounts live = new LiveMounts(DataApi.of(cluster.session(), ""));
-    Set<ItemRef> revoked =
-        StoredIssuers.findRevoked(older, older.all(), this::isChosenAndDeleted, live).keySet();
-    return revoked.stream()
+    LiveMounts liveMounts = new LiveMounts(DataApi.of(cluster.session(), ""));
+    Set<ItemRef> revokedIssuers =
+        StoredIssuers.findRevoked(
+                olderMounts, olderMounts.all(), this::isSelectedAndDeleted, liveMounts)
+            .keySet();
+    return revokedIssuers.stream()
         .map(issuer -> new UnrevertedChange(issuer, MergeSkipReason.REVOKED, List.of()))
         .toList();
   }
 
-  private boolean isChosenAndDeleted(NamespacedMount mount, ItemRef item) {
+  private boolean isSelectedAndDeleted(NamespacedMount mount, ItemRef item) {
     boolean wasMountDeleted = states.after.mount(mount.uuid()).isEmpty();
     if (wasMountDeleted) {
       return selection.wantsItemOfDeletedMount(mount.path(), item);
     }
     return selection.wants(item)
-        && isTouched(item.id())
+        && takesPartInMerge(item.id())
         && !states.after.items().containsKey(item.id());
   }
 
@@ -54,33 +59,34 @@ record FollowUpFinder(
    * Returns the CRL rebuilds, password rotations and library check-ins that recovered items still
    * need.
    *
-   * @param endsNow whether the incident extends to the present. If so, all selected items are
-   *     checked, because an item that an interrupted undo has already recreated no longer shows up
-   *     as changed
+   * @param extendsToPresent whether the incident extends to the present. If so, all selected items
+   *     are checked, because an item that an interrupted undo has already recreated no longer shows
+   *     up as changed
    */
-  MergeResult findFollowUps(boolean endsNow) throws IOException, InterruptedException {
+  MergeResult findFollowUps(boolean extendsToPresent) throws IOException, InterruptedException {
     Repairs repairs =
         new Repairs(
-            older,
+            olderMounts,
             new LiveMounts(DataApi.of(cluster.session(), "")),
             Optional.of(cluster.mounts()),
-            (mount, item) -> mayNeedFollowUp(mount, item, endsNow),
-            role -> hasLostPassword(role, endsNow));
-    return new MergeResult(List.copyOf(repairs.find(older.all())), List.of());
+            (mount, item) -> mayNeedFollowUp(mount, item, extendsToPresent),
+            role -> hasLostPassword(role, extendsToPresent));
+    return new MergeResult(List.copyOf(repairs.find(olderMounts.all())), List.of());
   }
 
-  private boolean mayNeedFollowUp(NamespacedMount mount, ItemRef item, boolean endsNow) {
-    if (endsNow) {
+  private boolean mayNeedFollowUp(NamespacedMount mount, ItemRef item, boolean extendsToPresent) {
+    if (extendsToPresent) {
       return selection.wantsItemOfDeletedMount(mount.path(), item);
     }
-    return isChosenAndDeleted(mount, item) || (selection.wants(item) && isTouched(item.id()));
+    return isSelectedAndDeleted(mount, item)
+        || (selection.wants(item) && takesPartInMerge(item.id()));
   }
 
   /**
    * Returns whether the item with this ID takes part in the merge. That is true of the items that
    * the incident changed or deleted, and of related ones, such as the other CAs of the same engine.
    */
-  private boolean isTouched(String id) {
+  private boolean takesPartInMerge(String id) {
     return states.before.items().containsKey(id);
   }
 
@@ -88,11 +94,11 @@ record FollowUpFinder(
    * Returns whether the incident deleted this static role or rotated its password, which means that
    * the role's password from before the incident is no longer valid.
    */
-  private boolean hasLostPassword(StoredItem role, boolean endsNow) {
-    if (endsNow && !isTouched(role.id())) {
+  private boolean hasLostPassword(StoredItem role, boolean extendsToPresent) {
+    if (extendsToPresent && !takesPartInMerge(role.id())) {
       return false;
     }
-    StoredItem damaged = states.after.items().get(role.id());
-    return damaged == null || !Repairs.hasSameRotation(role, damaged);
+    StoredItem roleAfterIncident = states.after.items().get(role.id());
+    return roleAfterIncident == null || !Repairs.hasSameLastRotation(role, roleAfterIncident);
   }
 }

@@ -25,31 +25,35 @@ import vaultsnapshot.vault.DataApi;
  * {@code read} method reports whether the target is already reverted, is still as the plan saw it,
  * or has been changed by someone else.
  */
-record ItemProbes(Task<DataApi> api, SnapshotMounts older, boolean isOpenBao) {
+record ItemProbes(Task<DataApi> apiSupplier, SnapshotMounts olderMounts, boolean isOpenBao) {
 
   Probe.ItemState read(WantedWrite.Item item) throws IOException, InterruptedException {
-    ParsedStorageKey record = item.wantedOrCurrent().parsedKey();
+    ParsedStorageKey parsedKey = item.wantedOrCurrent().parsedKey();
     // Determine whether the wanted item is in Vault's or OpenBao's format. If the item still
     // exists, it was merged into the running cluster's format. If it was deleted, it comes
     // unchanged from the snapshot.
     boolean fromOpenBao =
-        item.current().isPresent() ? isOpenBao : older.namespace("").orElseThrow().isOpenBao();
+        item.current().isPresent()
+            ? isOpenBao
+            : olderMounts.namespace("").orElseThrow().isOpenBao();
     ApiComparer comparer =
         new ApiComparer(
-            liveMount(item.mount()), new SourceAndTargetProducts(fromOpenBao, isOpenBao));
-    LiveComparison wanted = comparer.compare(record, item.wanted());
-    boolean expectsNothing = item.current().isEmpty() && !item.wantedOrCurrent().isSettings();
-    return readingOf(
-        wanted,
+            requireLiveMount(item.mount()), new SourceAndTargetProducts(fromOpenBao, isOpenBao));
+    LiveComparison wantedComparison = comparer.compare(parsedKey, item.wanted());
+    boolean expectsMissingItem = item.current().isEmpty() && !item.wantedOrCurrent().isSettings();
+    return classifyState(
+        wantedComparison,
         () ->
-            expectsNothing ? isMissing(wanted) : isSame(comparer.compare(record, item.current())));
+            expectsMissingItem
+                ? isMissing(wantedComparison)
+                : isSame(comparer.compare(parsedKey, item.current())));
   }
 
   Probe.ItemState read(WantedWrite.Settings settings) throws IOException, InterruptedException {
     ApiComparer comparer =
         new ApiComparer(
-            liveMount(settings.mount()), new SourceAndTargetProducts(isOpenBao, isOpenBao));
-    return readingOf(
+            requireLiveMount(settings.mount()), new SourceAndTargetProducts(isOpenBao, isOpenBao));
+    return classifyState(
         comparer.compareSettings(settings.type(), settings.mount(), settings.wanted()),
         () ->
             isSame(
@@ -62,41 +66,44 @@ record ItemProbes(Task<DataApi> api, SnapshotMounts older, boolean isOpenBao) {
    * mount, or taken from the live quota if the path isn't being reverted.
    */
   Probe.ItemState read(WantedWrite.Quota quota) throws IOException, InterruptedException {
-    LiveMount system = liveMount(older.systemMount(""));
+    LiveMount systemMount = requireLiveMount(olderMounts.systemMount(""));
     String name = quota.wanted().parsedKey().itemName();
-    JsonObject old = quota.wanted().fields();
-    String livePath = system.read(name).flatMap(live -> Json.text(live, "path")).orElse("");
-    String path = Quotas.pathOf(old);
+    JsonObject wantedFields = quota.wanted().fields();
+    String livePath = systemMount.read(name).flatMap(live -> Json.text(live, "path")).orElse("");
+    String path = Quotas.limitedPathOf(wantedFields);
     if (quota.limitedMount().isPresent()) {
       LiveMount mount =
-          new LiveMounts(api.run())
+          new LiveMounts(apiSupplier.run())
               .find(quota.limitedMount().get())
               .orElseThrow(ChangedSincePlan::new);
-      path = mount.fullPath() + Quotas.suffixOf(old);
+      path = mount.fullPath() + Quotas.pathSuffixOf(wantedFields);
     } else if (quota
         .current()
-        .filter(now -> Quotas.pathOf(now.fields()).equals(Quotas.pathOf(old)))
+        .filter(currentQuota ->
+            Quotas.limitedPathOf(currentQuota.fields()).equals(Quotas.limitedPathOf(wantedFields)))
         .isPresent()) {
       path = livePath;
     }
-    LiveComparison wanted = SystemComparer.compareQuota(system, name, old, path);
-    return readingOf(
-        wanted,
+    LiveComparison wantedComparison =
+        SystemComparer.compareQuota(systemMount, name, wantedFields, path);
+    return classifyState(
+        wantedComparison,
         () ->
             quota.current().isEmpty()
-                ? isMissing(wanted)
+                ? isMissing(wantedComparison)
                 : isSame(
                     SystemComparer.compareQuota(
-                        system, name, quota.current().get().fields(), livePath)));
+                        systemMount, name, quota.current().get().fields(), livePath)));
   }
 
-  private static Probe.ItemState readingOf(LiveComparison wanted, Task<Boolean> isAsExpected)
+  private static Probe.ItemState classifyState(
+      LiveComparison wantedComparison, Task<Boolean> isUnchangedCheck)
       throws IOException, InterruptedException {
-    if (isSame(wanted)) {
+    if (isSame(wantedComparison)) {
       return Probe.DONE;
     }
-    return wanted.difference().state() != Difference.State.FINAL && isAsExpected.run()
-        ? new Probe.Pending(wanted.write())
+    return wantedComparison.difference().state() != Difference.State.FINAL && isUnchangedCheck.run()
+        ? new Probe.Pending(wantedComparison.write())
         : Probe.CHANGED;
   }
 
@@ -112,8 +119,8 @@ record ItemProbes(Task<DataApi> api, SnapshotMounts older, boolean isOpenBao) {
    * Returns the running cluster's mount. Fails if a different mount has taken its path since
    * planning, because other people may be able to read that mount.
    */
-  LiveMount liveMount(NamespacedMount mount) throws IOException, InterruptedException {
-    LiveMount live = LiveMount.of(api.run(), mount);
+  LiveMount requireLiveMount(NamespacedMount mount) throws IOException, InterruptedException {
+    LiveMount live = LiveMount.of(apiSupplier.run(), mount);
     if (!mount.entry().existsInEveryNamespace()) {
       live.requireUnchanged();
     }

@@ -32,54 +32,56 @@ import vaultsnapshot.recovery.write.api.Policies;
  * API if that reproduces it exactly, and otherwise as storage records during a pause.
  */
 final class ItemWritePlanner {
-  private final SnapshotMounts fresh;
+  private final SnapshotMounts freshMounts;
   private final CaRecords caRecords;
 
   /**
    * A cache of the Vault paths of the keys (such as transit keys) that an earlier undo renamed with
    * the suffix {@code -replaced}, by the storage prefix of their mount.
    */
-  private final Map<String, Set<String>> replacedKeys = new HashMap<>();
+  private final Map<String, Set<String>> replacedKeyPathsByMount = new HashMap<>();
 
-  ItemWritePlanner(SnapshotMounts fresh, ThreeStates states) {
-    this.fresh = fresh;
+  ItemWritePlanner(SnapshotMounts freshMounts, ThreeStates states) {
+    this.freshMounts = freshMounts;
     this.caRecords = new CaRecords(states.before.items(), states.now.items());
   }
 
   /**
    * Describes the write that reverts an item, and decides whether it needs a pause.
    *
-   * @param policiesInPause whether to write an ACL policy during the pause although the API could
-   *     write it, because the run pauses anyway
+   * @param writesPoliciesInPause whether to write an ACL policy during the pause although the API
+   *     could write it, because the run pauses anyway
    */
-  PlannedWrite plan(WantedWrite.Item wanted, boolean policiesInPause) throws IOException {
-    StoredItem item = wanted.wantedOrCurrent();
-    String path = wanted.item().path().text();
-    RecordComparison records =
-        new RecordComparison(wanted.wanted(), wanted.current(), wanted.revertsCredentials());
-    if (displacesKey(wanted)) {
-      String name = freeName(wanted.current().orElseThrow());
-      records =
-          records.withCurrentKeptAs(
+  PlannedWrite plan(WantedWrite.Item wantedWrite, boolean writesPoliciesInPause)
+      throws IOException {
+    StoredItem item = wantedWrite.wantedOrCurrent();
+    String path = wantedWrite.item().path().text();
+    RecordComparison comparison =
+        new RecordComparison(
+            wantedWrite.wanted(), wantedWrite.current(), wantedWrite.revertsCredentials());
+    if (displacesKey(wantedWrite)) {
+      String name = findFreeName(wantedWrite.current().orElseThrow());
+      comparison =
+          comparison.withCurrentRenamedTo(
               name, new FullPath(path.substring(0, path.lastIndexOf('/') + 1) + name));
     }
-    Difference difference = records.difference();
+    Difference difference = comparison.difference();
     if (difference.state() != Difference.State.MISSING) {
       // Drop the notes about what isn't reverted, such as credentials. The merge reports those
       // itself, because only the merge knows which credentials the incident changed.
       difference = difference.withoutOmissions();
     }
     if (item.parsedKey().type().form() == RecordType.Form.APP_ROLE
-        && records.overwritesAnotherItemsRecord(
-            fresh.snapshot().readAll(item.records().keySet()))) {
+        && comparison.overwritesAnotherItemsRecord(
+            freshMounts.snapshot().readRecords(item.records().keySet()))) {
       difference = difference.withProblems(List.of(ItemProblem.ROLE_ID_TAKEN.note()));
     }
 
     // Refuse to recreate an expired ACL policy. Writing it would fail and block the other access
     // changes. Leaving it out is safe, because a missing policy grants nothing.
-    if (wanted.current().isEmpty()
-        && Policies.isPolicy(wanted.namespace(), wanted.item().path())
-        && !isValidPolicy(wanted)) {
+    if (wantedWrite.current().isEmpty()
+        && Policies.isPolicy(wantedWrite.namespace(), wantedWrite.item().path())
+        && !isUnexpiredPolicy(wantedWrite)) {
       difference =
           difference.withProblems(
               List.of(
@@ -87,44 +89,46 @@ final class ItemWritePlanner {
                       "This policy has expired, so it can't be recovered. To read it, run 'vault-snapshot open'.")));
     }
     return new PlannedWrite(
-        wanted,
+        wantedWrite,
         difference,
-        isExactThroughApi(wanted) && !(policiesInPause && isValidPolicy(wanted))
+        canApiWriteExactly(wantedWrite)
+                && !(writesPoliciesInPause && isUnexpiredPolicy(wantedWrite))
             ? PauseContent.NOTHING
-            : inPause(wanted, path, records),
-        records.references(wanted.mount()));
+            : pauseContentFor(wantedWrite, path, comparison),
+        comparison.referenceChange(wantedWrite.mount()));
   }
 
   /**
    * Returns whether the item is an ACL policy that hasn't expired. An expired policy is never
    * written during a pause: it is left to the API write, which reports the expiry.
    */
-  private static boolean isValidPolicy(WantedWrite.Item wanted) {
-    return Policies.isPolicy(wanted.namespace(), wanted.item().path())
-        && !wanted.wantedOrCurrent().mainPart().orElseThrow().isExpiredAt(Instant.now());
+  private static boolean isUnexpiredPolicy(WantedWrite.Item wantedWrite) {
+    return Policies.isPolicy(wantedWrite.namespace(), wantedWrite.item().path())
+        && !wantedWrite.wantedOrCurrent().mainPart().orElseThrow().isExpiredAt(Instant.now());
   }
 
-  private static boolean isExactThroughApi(WantedWrite.Item wanted) {
-    StoredItem item = wanted.wantedOrCurrent();
-    if (!ApiComparer.supports(wanted.mount().entry(), item.parsedKey())) {
+  private static boolean canApiWriteExactly(WantedWrite.Item wantedWrite) {
+    StoredItem item = wantedWrite.wantedOrCurrent();
+    if (!ApiComparer.supports(wantedWrite.mount().entry(), item.parsedKey())) {
       return false;
     }
-    if (wanted.current().isEmpty()) {
+    if (wantedWrite.current().isEmpty()) {
       return true;
     }
-    JsonObject now = wanted.current().get().fields();
-    JsonObject old = wanted.wanted().map(StoredItem::fields).orElseGet(JsonObject::new);
-    return !(item.parsedKey().isTransitKey() && wanted.revertsCredentials())
-        && !OneWaySettings.needsPause(item.parsedKey(), old, now);
+    JsonObject currentFields = wantedWrite.current().get().fields();
+    JsonObject wantedFields =
+        wantedWrite.wanted().map(StoredItem::fields).orElseGet(JsonObject::new);
+    return !(item.parsedKey().isTransitKey() && wantedWrite.revertsCredentials())
+        && !OneWaySettings.needsPause(item.parsedKey(), wantedFields, currentFields);
   }
 
-  private PauseContent inPause(WantedWrite.Item wanted, String path, RecordComparison records)
-      throws IOException {
-    NamespacedMount mount = wanted.mount();
+  private PauseContent pauseContentFor(
+      WantedWrite.Item wantedWrite, String path, RecordComparison comparison) throws IOException {
+    NamespacedMount mount = wantedWrite.mount();
 
-    PauseItem merged = PauseItem.of(path, mount, wanted.wantedOrCurrent(), records);
+    PauseItem pauseItem = PauseItem.of(path, mount, wantedWrite.wantedOrCurrent(), comparison);
     return PauseContent.of(
-        merged, caRecords.chainRepairsFor(wanted.wantedOrCurrent(), path, mount.uuid()));
+        pauseItem, caRecords.chainRepairsFor(wantedWrite.wantedOrCurrent(), path, mount.uuid()));
   }
 
   /**
@@ -132,29 +136,31 @@ final class ItemWritePlanner {
    * its name. The current key may have encrypted or signed data, so it is only overwritten if it
    * has the same key material as the old one.
    */
-  private static boolean displacesKey(WantedWrite.Item wanted) {
+  private static boolean displacesKey(WantedWrite.Item wantedWrite) {
 
-    return wanted.wantedOrCurrent().parsedKey().type().holdsKeyMaterial()
-        && wanted.revertsCredentials()
-        && wanted.current().isPresent()
-        && !CaRecords.haveSameMaterial(wanted.wantedOrCurrent(), wanted.current().get());
+    return wantedWrite.wantedOrCurrent().parsedKey().type().holdsKeyMaterial()
+        && wantedWrite.revertsCredentials()
+        && wantedWrite.current().isPresent()
+        && !CaRecords.haveSameMaterial(wantedWrite.wantedOrCurrent(), wantedWrite.current().get());
   }
 
-  private String freeName(StoredItem current) throws IOException {
-    String prefix = current.parsedKey().mountStoragePrefix();
-    if (!replacedKeys.containsKey(prefix)) {
+  private String findFreeName(StoredItem currentItem) throws IOException {
+    String prefix = currentItem.parsedKey().mountStoragePrefix();
+    if (!replacedKeyPathsByMount.containsKey(prefix)) {
       Collection<StoredItem> keys =
           StoredItem.find(
-                  fresh.snapshot(),
-                  new StorageKeyParser(fresh.snapshot()),
+                  freshMounts.snapshot(),
+                  new StorageKeyParser(freshMounts.snapshot()),
                   List.of(prefix),
                   (path, parsedKey) ->
                       parsedKey.type().holdsKeyMaterial() && path.contains(ReplacedName.SUFFIX))
               .values();
-      replacedKeys.put(prefix, keys.stream().map(StoredItem::path).collect(Collectors.toSet()));
+      replacedKeyPathsByMount.put(
+          prefix, keys.stream().map(StoredItem::path).collect(Collectors.toSet()));
     }
-    Set<String> taken = replacedKeys.getOrDefault(prefix, Set.of());
-    String free = ReplacedName.of(current.path(), path -> !taken.contains(path));
-    return free.substring(free.lastIndexOf('/') + 1);
+    Set<String> takenPaths = replacedKeyPathsByMount.getOrDefault(prefix, Set.of());
+    String freePath =
+        ReplacedName.findFreeName(currentItem.path(), path -> !takenPaths.contains(path));
+    return freePath.substring(freePath.lastIndexOf('/') + 1);
   }
 }

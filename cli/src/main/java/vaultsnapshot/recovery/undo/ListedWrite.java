@@ -4,4 +4,4 @@ import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.plan.PlannedChange;
 
 /** A write that the merge wants, paired with the entry that describes it in the user's plan. */
-public record ListedWrite<T extends WantedWrite>(T wanted, PlannedChange change) {}
+public record ListedWrite<T extends WantedWrite>(T wantedWrite, PlannedChange change) {}

@@ -23,62 +23,65 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
  * doesn't list its items. An item is lost if it is now missing, or has different content.
  */
 final class LostItemFinder {
-  private final SnapshotMounts older;
-  private final StorageKeyParser olderKeys;
-  private final SnapshotMounts fresh;
-  private final Instant now;
+  private final SnapshotMounts olderMounts;
+  private final StorageKeyParser olderKeyParser;
+  private final SnapshotMounts freshMounts;
+  private final Instant freshTakenAt;
   private final Instant olderTakenAt;
 
   record LostItem(ParsedStorageKey parsedKey, String id) {}
 
   /** Prepares to compare the snapshot from before the incident with one of the running cluster. */
-  LostItemFinder(SnapshotMounts older, StorageKeyParser olderKeys, SnapshotMounts fresh)
+  LostItemFinder(
+      SnapshotMounts olderMounts, StorageKeyParser olderKeyParser, SnapshotMounts freshMounts)
       throws IOException {
-    this.older = older;
-    this.olderKeys = olderKeys;
-    this.fresh = fresh;
-    this.now = fresh.snapshot().takenAt();
-    this.olderTakenAt = older.snapshot().takenAt();
+    this.olderMounts = olderMounts;
+    this.olderKeyParser = olderKeyParser;
+    this.freshMounts = freshMounts;
+    this.freshTakenAt = freshMounts.snapshot().takenAt();
+    this.olderTakenAt = olderMounts.snapshot().takenAt();
   }
 
-  List<LostItem> find(ClusterState before, ClusterState after) throws IOException {
-    List<LostItem> lost = new ArrayList<>();
-    for (MountState old : before.mounts().values()) {
+  List<LostItem> find(ClusterState stateBefore, ClusterState stateAfter) throws IOException {
+    List<LostItem> lostItems = new ArrayList<>();
+    for (MountState old : stateBefore.mounts().values()) {
       Optional<String> oldPrefix = Optional.of(old.storagePrefix());
-      boolean wasGone = !after.mount(old.uuid()).map(MountState::storagePrefix).equals(oldPrefix);
-      if (wasGone && fresh.byUuid(old.uuid()).map(fresh::storagePrefixOf).equals(oldPrefix)) {
-        lost.addAll(findIn(old));
+      boolean wasGone =
+          !stateAfter.mount(old.uuid()).map(MountState::storagePrefix).equals(oldPrefix);
+      if (wasGone
+          && freshMounts.byUuid(old.uuid()).map(freshMounts::storagePrefixOf).equals(oldPrefix)) {
+        lostItems.addAll(findIn(old));
       }
     }
-    return lost;
+    return lostItems;
   }
 
   private List<LostItem> findIn(MountState mount) throws IOException {
-    List<LostItem> lost = new ArrayList<>();
-    Namespace namespace = older.namespaceContaining(mount.mount());
+    List<LostItem> lostItems = new ArrayList<>();
+    Namespace namespace = olderMounts.namespaceContaining(mount.mount());
     try (EntryReader old = namespace.openSnapshotReader();
-        EntryReader current = new EntryReader(fresh.snapshot().archive().open())) {
+        EntryReader freshReader = new EntryReader(freshMounts.snapshot().archive().open())) {
       while (old.next(mount.storagePrefix())) {
         boolean isUnchanged =
-            current.find(old.key()) && Arrays.equals(old.value(), current.value());
+            freshReader.find(old.key()) && Arrays.equals(old.value(), freshReader.value());
         if (!isUnchanged) {
-          readItem(namespace, old).ifPresent(lost::add);
+          readItem(namespace, old).ifPresent(lostItems::add);
         }
       }
     }
-    return lost;
+    return lostItems;
   }
 
   /** Returns the item in the reader's record, unless it is internal or has expired by now. */
   private Optional<LostItem> readItem(Namespace namespace, EntryReader reader) throws IOException {
-    ParsedStorageKey parsedKey = olderKeys.parse(reader.key());
+    ParsedStorageKey parsedKey = olderKeyParser.parse(reader.key());
     RecordType.Form form = parsedKey.type().form();
     if (!form.isUserItem() && !form.hasDefaults()) {
       return Optional.empty();
     }
     ItemPart part =
         RecordReader.read(parsedKey, namespace.decrypt(reader), olderTakenAt).getFirst();
-    if (part.isExpiredAt(now)) {
+    if (part.isExpiredAt(freshTakenAt)) {
       return Optional.empty();
     }
     return Optional.of(new LostItem(parsedKey, part.id()));

@@ -57,34 +57,36 @@ final class MountContents {
   }
 
   /** Returns the paths of the items, relative to the mount. Settings aren't items. */
-  SortedSet<String> items() {
-    SortedSet<String> items = new TreeSet<>();
+  SortedSet<String> itemPaths() {
+    SortedSet<String> itemPaths = new TreeSet<>();
     for (ItemPart part : partsById.values()) {
       if (!part.type().form().hasDefaults()) {
-        items.add(nameOf(part));
+        itemPaths.add(relativePathOf(part));
       }
     }
-    return items;
+    return itemPaths;
   }
 
   /** Returns what was added, changed or deleted since an earlier state, relative to the mount. */
-  SortedSet<String> changesSince(MountContents earlier, Instant now) {
-    SortedSet<String> changes = new TreeSet<>();
+  SortedSet<String> pathsChangedSince(MountContents earlierContents, Instant now) {
+    SortedSet<String> changedPaths = new TreeSet<>();
     for (ItemPart part : partsById.values()) {
-      ItemPart then = earlier.partsById.get(part.id());
+      ItemPart earlierPart = earlierContents.partsById.get(part.id());
       // Unlike a deletion, a KV version's expiry leaves the record as it is.
       boolean wasWritten =
-          !Arrays.equals(recordHashesById.get(part.id()), earlier.recordHashesById.get(part.id()));
-      if (then == null || (wasWritten && !ItemComparison.forward(then, part).isSame())) {
-        changes.add(nameOf(part));
+          !Arrays.equals(
+              recordHashesById.get(part.id()), earlierContents.recordHashesById.get(part.id()));
+      if (earlierPart == null
+          || (wasWritten && !ItemComparison.forward(earlierPart, part).isSame())) {
+        changedPaths.add(relativePathOf(part));
       }
     }
-    for (ItemPart then : earlier.partsById.values()) {
-      if (!partsById.containsKey(then.id()) && !then.isExpiredAt(now)) {
-        changes.add(earlier.nameOf(then));
+    for (ItemPart earlierPart : earlierContents.partsById.values()) {
+      if (!partsById.containsKey(earlierPart.id()) && !earlierPart.isExpiredAt(now)) {
+        changedPaths.add(earlierContents.relativePathOf(earlierPart));
       }
     }
-    return changes;
+    return changedPaths;
   }
 
   /**
@@ -100,14 +102,14 @@ final class MountContents {
     MessageDigest digest = Sha256.newDigest();
     for (ItemPart part : new TreeMap<>(partsById).values()) {
       JsonObject fields = part.fields().deepCopy();
-      part.type().fieldRules().ignored().forEach(fields::remove);
+      part.type().fieldRules().ignoredFields().forEach(fields::remove);
       omittedFields.forEach(fields::remove);
       digest.update(Json.of(part.id(), fields).toString().getBytes(StandardCharsets.UTF_8));
     }
     return HexFormat.of().formatHex(digest.digest());
   }
 
-  private String nameOf(ItemPart part) {
+  private String relativePathOf(ItemPart part) {
     return part.path().substring(mountPath.length());
   }
 }

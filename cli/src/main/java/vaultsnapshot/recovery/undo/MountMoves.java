@@ -22,70 +22,81 @@ import vaultsnapshot.recovery.write.api.Remount;
 import vaultsnapshot.vault.DataApi;
 
 /** Moves mounts back to their old paths, even if they have swapped paths. */
-public record MountMoves(Task<DataApi> api, CurrentCluster planned, PauseContent pause) {
+public record MountMoves(
+    Task<DataApi> apiSupplier, CurrentCluster clusterAtPlanning, PauseContent pauseContent) {
   /**
-   * A pending move of a mount from its current path ({@code now}) to the path of {@code target}.
+   * A pending move of a mount from its current path ({@code currentMount}) to the path of {@code
+   * targetMount}.
    */
-  private record Move(NamespacedMount now, NamespacedMount target, PlannedChange change) {}
+  private record Move(
+      NamespacedMount currentMount, NamespacedMount targetMount, PlannedChange change) {}
 
-  public List<WriteStep> steps(List<ListedWrite<WantedWrite>> all) {
+  public List<WriteStep> steps(List<ListedWrite<WantedWrite>> writes) {
     List<WriteStep> steps = new ArrayList<>();
-    List<Move> open = new ArrayList<>();
-    for (ListedWrite<WantedWrite> write : all) {
-      if (write.wanted() instanceof WantedWrite.Move move) {
-        open.add(new Move(move.current(), move.original(), write.change()));
-      } else if (write.wanted() instanceof WantedWrite.WholeMount mount) {
+    List<Move> pendingMoves = new ArrayList<>();
+    for (ListedWrite<WantedWrite> write : writes) {
+      if (write.wantedWrite() instanceof WantedWrite.Move move) {
+        pendingMoves.add(new Move(move.current(), move.original(), write.change()));
+      } else if (write.wantedWrite() instanceof WantedWrite.WholeMount mount) {
         mount
             .successor()
-            .filter(successor -> pause.movedAside().containsKey(successor.uuid()))
-            .ifPresent(successor -> steps.add(repointQuotas(successor.mount(), write.change())));
+            .filter(successor -> pauseContent.movedAsidePaths().containsKey(successor.uuid()))
+            .ifPresent(successor -> steps.add(quotaUpdateStep(successor.mount(), write.change())));
         if (mount.waitsForMove()) {
-          open.add(
+          pendingMoves.add(
               new Move(
                   MountMerge.atTemporaryPath(mount.original()), mount.original(), write.change()));
         }
       }
     }
-    while (!open.isEmpty()) {
-      Optional<Move> free = open.stream().filter(move -> !isBlocked(move, open)).findFirst();
+    while (!pendingMoves.isEmpty()) {
+      Optional<Move> unblockedMove =
+          pendingMoves.stream().filter(move -> !isBlocked(move, pendingMoves)).findFirst();
       // If the moves block each other in a cycle, move one mount to a temporary path first.
-      Move next =
-          free.orElseGet(
-              () -> open.stream().filter(move -> isInTheWay(move, open)).findFirst().orElseThrow());
-      open.remove(next);
+      Move nextMove =
+          unblockedMove.orElseGet(() ->
+              pendingMoves.stream()
+                  .filter(move -> blocksAnotherMove(move, pendingMoves))
+                  .findFirst()
+                  .orElseThrow());
+      pendingMoves.remove(nextMove);
       NamespacedMount target =
-          free.isPresent() ? next.target() : MountMerge.atTemporaryPath(next.target());
+          unblockedMove.isPresent()
+              ? nextMove.targetMount()
+              : MountMerge.atTemporaryPath(nextMove.targetMount());
       steps.add(
           WriteStep.of(
               Phase.MOVES,
-              next.now().namespace(),
-              List.of(next.change()),
-              () -> read(next.now(), target)));
-      if (free.isEmpty()) {
-        open.add(new Move(target, next.target(), next.change()));
+              nextMove.currentMount().namespace(),
+              List.of(nextMove.change()),
+              () -> readMoveState(nextMove.currentMount(), target)));
+      if (unblockedMove.isEmpty()) {
+        pendingMoves.add(new Move(target, nextMove.targetMount(), nextMove.change()));
       }
     }
     return steps;
   }
 
-  private static boolean isBlocked(Move move, List<Move> open) {
-    return open.stream().anyMatch(other -> other.now().path().overlaps(move.target().path()));
+  private static boolean isBlocked(Move move, List<Move> pendingMoves) {
+    return pendingMoves.stream()
+        .anyMatch(other -> other.currentMount().path().overlaps(move.targetMount().path()));
   }
 
-  private static boolean isInTheWay(Move move, List<Move> open) {
-    return open.stream().anyMatch(other -> other.target().path().overlaps(move.now().path()));
+  private static boolean blocksAnotherMove(Move move, List<Move> pendingMoves) {
+    return pendingMoves.stream()
+        .anyMatch(other -> other.targetMount().path().overlaps(move.currentMount().path()));
   }
 
-  private Probe.ItemState read(NamespacedMount now, NamespacedMount target)
+  private Probe.ItemState readMoveState(NamespacedMount currentMount, NamespacedMount target)
       throws IOException, InterruptedException {
-    LiveMount live = LiveMount.of(api.run(), now);
-    if (Remount.isAt(api.run(), target)) {
+    LiveMount liveMount = LiveMount.of(apiSupplier.run(), currentMount);
+    if (Remount.isAtTargetPath(apiSupplier.run(), target)) {
       return Probe.DONE;
     }
-    if (!Remount.isAt(api.run(), now)) {
-      throw live.changedSincePlanError();
+    if (!Remount.isAtTargetPath(apiSupplier.run(), currentMount)) {
+      throw liveMount.changedSincePlanError();
     }
-    return new Probe.Pending(() -> Remount.move(live, target));
+    return new Probe.Pending(() -> Remount.move(liveMount, target));
   }
 
   /**
@@ -93,18 +104,24 @@ public record MountMoves(Task<DataApi> api, CurrentCluster planned, PauseContent
    * room for a recovered mount. The pause changes only the mount table, so the quotas still have
    * the path from before the rename.
    */
-  private WriteStep repointQuotas(NamespacedMount successor, PlannedChange change) {
-    FullPath aside =
-        successor.withPath(Objects.requireNonNull(pause.movedAside().get(successor.uuid()))).path();
+  private WriteStep quotaUpdateStep(NamespacedMount successor, PlannedChange change) {
+    FullPath movedAsidePath =
+        successor
+            .withPath(Objects.requireNonNull(pauseContent.movedAsidePaths().get(successor.uuid())))
+            .path();
     return WriteStep.of(
         Phase.DATA,
         successor.namespace(),
         List.of(change),
-        Probe.unverifiable(() -> {
+        Probe.ofUnverifiableRequest(() -> {
           try {
-            Remount.repoint(api.run(), planned.rateLimits(), successor.path(), aside);
+            Remount.rewriteQuotaPaths(
+                apiSupplier.run(),
+                clusterAtPlanning.rateLimits(),
+                successor.path(),
+                movedAsidePath);
           } catch (ExplainedException failure) {
-            throw Remount.quotaFailure(aside, failure);
+            throw Remount.quotaRewriteError(movedAsidePath, failure);
           }
         }));
   }

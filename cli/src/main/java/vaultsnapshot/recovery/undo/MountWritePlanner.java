@@ -34,83 +34,89 @@ final class MountWritePlanner {
    * The engine types that may be renamed to free their path for a recovered mount. Such a mount can
    * hold new data that is worth keeping, and does nothing on its own at the new path.
    */
-  private static final Set<String> MOVABLE =
+  private static final Set<String> MOVABLE_ENGINE_TYPES =
       Set.of("kv", "generic", "transit", "pki", "ssh", "totp");
 
-  private final SnapshotMounts older;
-  private final SnapshotMounts fresh;
+  private final SnapshotMounts olderMounts;
+  private final SnapshotMounts freshMounts;
   private final UndoSelection selection;
-  private final IdIndexes ids;
+  private final IdIndexes idIndexes;
 
   MountWritePlanner(
-      SnapshotMounts older, SnapshotMounts fresh, UndoSelection selection, IdIndexes ids) {
-    this.older = older;
-    this.fresh = fresh;
+      SnapshotMounts olderMounts,
+      SnapshotMounts freshMounts,
+      UndoSelection selection,
+      IdIndexes idIndexes) {
+    this.olderMounts = olderMounts;
+    this.freshMounts = freshMounts;
     this.selection = selection;
-    this.ids = ids;
+    this.idIndexes = idIndexes;
   }
 
   PlannedWrite plan(WantedWrite.Move move) throws IOException {
-    NamespacedMount now = move.current();
-    List<Note> remarks = new ArrayList<>(List.of(SideEffect.MOVES_MOUNT.noteAbout(now.path())));
-    long leases = fresh.countLeases(now);
-    if (leases > 0) {
-      remarks.add(SideEffect.REVOKES_LEASES.note(leases));
+    NamespacedMount currentMount = move.current();
+    List<Note> remarks =
+        new ArrayList<>(List.of(SideEffect.MOVES_MOUNT.noteAbout(currentMount.path())));
+    long leaseCount = freshMounts.countLeases(currentMount);
+    if (leaseCount > 0) {
+      remarks.add(SideEffect.REVOKES_LEASES.note(leaseCount));
     }
-    return PlannedWrite.simple(
-        move, Difference.of(State.DIFFERENT, remarks).withLiveValuesHashed(now.path()));
+    return PlannedWrite.throughApi(
+        move, Difference.of(State.DIFFERENT, remarks).withLiveValuesHashed(currentMount.path()));
   }
 
-  PlannedWrite plan(WantedWrite.WholeMount wanted) throws IOException, InterruptedException {
-    NamespacedMount original = wanted.original();
-    List<MountItem> leftOut = findLeftOut(wanted);
-    Difference difference = MountItem.describeMount(older, original, leftOut);
+  PlannedWrite plan(WantedWrite.WholeMount wantedWrite) throws IOException, InterruptedException {
+    NamespacedMount original = wantedWrite.original();
+    List<MountItem> leftOutItems = findLeftOutItems(wantedWrite);
+    Difference difference = MountItem.describeMountRecovery(olderMounts, original, leftOutItems);
     List<Note> remarks = new ArrayList<>();
-    Map<String, String> movedAside = new HashMap<>();
-    List<NamespacedMount> replaced = new ArrayList<>();
-    Optional<MountHash> movedContents = Optional.empty();
-    if (wanted.successor().isPresent()) {
-      NamespacedMount successor = wanted.successor().get().mount();
+    Map<String, String> movedAsidePaths = new HashMap<>();
+    List<NamespacedMount> replacedMounts = new ArrayList<>();
+    Optional<MountHash> movedContentsHash = Optional.empty();
+    if (wantedWrite.successor().isPresent()) {
+      NamespacedMount successor = wantedWrite.successor().get().mount();
       difference = difference.asRecreated().withLiveValuesHashed(successor.uuid());
-      if (wanted.successor().get().isNewAndEmpty()) {
-        replaced.add(successor);
+      if (wantedWrite.successor().get().isNewAndEmpty()) {
+        replacedMounts.add(successor);
         remarks.add(SideEffect.REPLACES_EMPTY_MOUNT.note(successor.entry().type()));
       } else if (mayMoveAside(successor)) {
-        NamespacedMount aside = successor.withPath(freePath(successor));
-        movedAside.put(successor.uuid(), aside.entry().path());
-        remarks.add(SideEffect.MOVES_MOUNT_ASIDE.noteAbout(aside.path()));
-        MountContents contents = new MountContents(fresh, successor);
-        remarks.addAll(SideEffect.MOVES_ITEMS_ASIDE.noteIfAny(contents.items()));
-        movedContents = Optional.of(contents.hash());
+        NamespacedMount renamedMount = successor.withPath(findFreePath(successor));
+        movedAsidePaths.put(successor.uuid(), renamedMount.entry().path());
+        remarks.add(SideEffect.MOVES_MOUNT_ASIDE.noteAbout(renamedMount.path()));
+        MountContents contents = new MountContents(freshMounts, successor);
+        remarks.addAll(SideEffect.MOVES_ITEMS_ASIDE.noteListIfAny(contents.itemPaths()));
+        movedContentsHash = Optional.of(contents.hash());
       }
     }
-    PauseContent content =
+    PauseContent pauseContent =
         new PauseContent(
-            List.of(wanted.waitsForMove() ? MountMerge.atTemporaryPath(original) : original),
-            leftOut.stream().flatMap(item -> item.keys().stream()).collect(Collectors.toSet()),
-            movedAside,
+            List.of(wantedWrite.waitsForMove() ? MountMerge.atTemporaryPath(original) : original),
+            leftOutItems.stream()
+                .flatMap(item -> item.storageKeys().stream())
+                .collect(Collectors.toSet()),
+            movedAsidePaths,
             List.of(),
             List.of());
 
     return new PlannedWrite(
-        wanted,
+        wantedWrite,
         difference.withRemarks(State.MISSING, remarks),
-        content,
-        ids.changeOfWholeMount(original, replaced),
-        movedContents);
+        pauseContent,
+        idIndexes.changeOfWholeMount(original, replacedMounts),
+        movedContentsHash);
   }
 
   /**
    * Returns the items to omit when a deleted mount is recovered, because the user excluded them or
    * selected only other items in the mount.
    */
-  private List<MountItem> findLeftOut(WantedWrite.WholeMount wanted) throws IOException {
-    FullPath path = wanted.original().path();
-    boolean wantsAll = selection.wants(wanted.item());
+  private List<MountItem> findLeftOutItems(WantedWrite.WholeMount wantedWrite) throws IOException {
+    FullPath path = wantedWrite.original().path();
+    boolean wantsAll = selection.wants(wantedWrite.item());
     if (wantsAll && !selection.excludesPartOf(path)) {
       return List.of();
     }
-    return MountItem.allOf(older, wanted.original()).stream()
+    return MountItem.allOf(olderMounts, wantedWrite.original()).stream()
         .filter(each ->
             selection.excludes(each.item())
                 || !(wantsAll || each.belongsToWholeMount() || selection.wants(each.item())))
@@ -123,27 +129,28 @@ final class MountWritePlanner {
    * old path and end up with the recovered mount.
    */
   private boolean mayMoveAside(NamespacedMount successor) throws IOException {
-    return hasMovableType(successor) && fresh.countLeases(successor) == 0;
+    return hasMovableType(successor) && freshMounts.countLeases(successor) == 0;
   }
 
   static boolean hasMovableType(NamespacedMount mount) {
-    return MOVABLE.contains(mount.entry().type()) && mount.entry().isSelfContained();
+    return MOVABLE_ENGINE_TYPES.contains(mount.entry().type()) && mount.entry().isSelfContained();
   }
 
   /**
    * Returns a new path, such as {@code kv-replaced/}, for a mount that must make room. Neither the
    * running cluster nor the snapshot from before the incident uses that path.
    */
-  private String freePath(NamespacedMount mount) throws IOException {
-    List<String> used = new ArrayList<>(fresh.snapshot().namespaces());
-    Stream.concat(fresh.all().stream(), older.all().stream())
-        .forEach(other -> used.add(other.pathText()));
+  private String findFreePath(NamespacedMount mount) throws IOException {
+    List<String> usedPaths = new ArrayList<>(freshMounts.snapshot().namespacePaths());
+    Stream.concat(freshMounts.all().stream(), olderMounts.all().stream())
+        .forEach(other -> usedPaths.add(other.pathText()));
     String name = mount.entry().path().replaceFirst("/$", "");
-    return ReplacedName.of(
+    return ReplacedName.findFreeName(
             name,
-            free ->
-                used.stream()
-                    .noneMatch(other -> other.startsWith(mount.namespacePrefix() + free + "/")))
+            candidateName ->
+                usedPaths.stream()
+                    .noneMatch(
+                        other -> other.startsWith(mount.namespacePrefix() + candidateName + "/")))
         + "/";
   }
 }

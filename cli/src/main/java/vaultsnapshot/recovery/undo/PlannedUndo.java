@@ -45,11 +45,11 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   private final Inputs inputs;
   private final UndoSelection selection;
   private final CurrentCluster cluster;
-  private final WritePlan writes;
+  private final WritePlan writePlan;
   private final Plan plan;
   private final List<FormerVersion> versionsAtStart;
   private Optional<PausePlan> pause = Optional.empty();
-  private Optional<List<FullPath>> differing = Optional.empty();
+  private Optional<List<FullPath>> cachedDifferingPaths = Optional.empty();
 
   /**
    * The inputs of an undo that stay the same when it is planned again, for example with another
@@ -60,70 +60,75 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
    */
   public record Inputs(
       Incident incident,
-      boolean exact,
+      boolean writesRolesInPause,
       boolean isWiderThanRequested,
       ClusterConnection connection,
-      CurrentClusterReader reader,
-      OriginalSearch originalSearch) {}
+      CurrentClusterReader clusterReader,
+      NewerSnapshotSearch newerSnapshotSearch) {}
 
   /**
    * Searches the snapshots that were taken during the incident for newer copies of deleted mounts
    * and transit keys.
    */
   @FunctionalInterface
-  public interface OriginalSearch {
+  public interface NewerSnapshotSearch {
     /**
      * Returns the location of the last snapshot that still contains each deleted mount or transit
      * key, by the path of that mount or key.
      */
-    Map<String, String> findLast(List<DeletedMountOrKey> originals)
+    Map<String, String> findLastSnapshotLocations(List<DeletedMountOrKey> originals)
         throws IOException, InterruptedException;
   }
 
   private PlannedUndo(
-      Inputs inputs, UndoSelection selection, CurrentCluster cluster, WritePlan writes, Plan plan)
+      Inputs inputs,
+      UndoSelection selection,
+      CurrentCluster cluster,
+      WritePlan writePlan,
+      Plan plan)
       throws IOException {
     this.inputs = inputs;
     this.selection = selection;
     this.cluster = cluster;
-    this.writes = writes;
+    this.writePlan = writePlan;
     this.plan = plan;
     this.versionsAtStart = VersionsAtStart.find(inputs.incident(), plan, cluster.snapshot());
   }
 
   /** Plans the undo of the selected changes against a fresh snapshot of the running cluster. */
-  public static PlannedUndo planFor(Inputs inputs, UndoSelection typed)
+  public static PlannedUndo planFor(Inputs inputs, UndoSelection typedSelection)
       throws IOException, InterruptedException {
-    UndoSelection selection = inputs.incident().renamedPaths().toOriginalPaths(typed);
-    CurrentCluster cluster = inputs.reader().readWithoutTokenCheck();
-    WritePlan writes = inputs.incident().planUndo(cluster, selection, inputs.exact());
+    UndoSelection selection = inputs.incident().renamedPaths().toOriginalPaths(typedSelection);
+    CurrentCluster cluster = inputs.clusterReader().readWithoutTokenCheck();
+    WritePlan writePlan =
+        inputs.incident().planUndo(cluster, selection, inputs.writesRolesInPause());
     Plan plan =
-        writes
+        writePlan
             .plan()
             .mapChanges(
                 change -> change.withWriteTimes(inputs.incident().writeTimesOf(change.path())))
             .withNotices(
-                writes.plan().changes().isEmpty()
+                writePlan.plan().changes().isEmpty()
                     ? List.of()
-                    : findNotices(inputs, selection, writes, cluster))
+                    : findNotices(inputs, selection, writePlan, cluster))
             .withNotices(
-                MissingRestrictions.find(
-                    writes.plan(), inputs.incident().older(), cluster.mounts()))
-            .withNotices(revokedTokens(inputs.incident()))
+                MissingRestrictions.findWarnings(
+                    writePlan.plan(), inputs.incident().olderMounts(), cluster.mounts()))
+            .withNotices(revokedTokenNotices(inputs.incident()))
             .withNotices(
                 inputs.incident().mode().revertsEarlierRun()
                     ? List.of(PlanNotice.REVERTS_RUN.note())
                     : List.of());
-    return new PlannedUndo(inputs, selection, cluster, writes, plan);
+    return new PlannedUndo(inputs, selection, cluster, writePlan, plan);
   }
 
-  private static List<Note> revokedTokens(Incident incident) {
-    long count = incident.revokedTokens();
+  private static List<Note> revokedTokenNotices(Incident incident) {
+    long count = incident.revokedTokenCount();
     return count == 0 ? List.of() : List.of(PlanNotice.TOKENS_REVOKED.note(count));
   }
 
   private static List<Note> findNotices(
-      Inputs inputs, UndoSelection selection, WritePlan writes, CurrentCluster cluster)
+      Inputs inputs, UndoSelection selection, WritePlan writePlan, CurrentCluster cluster)
       throws IOException, InterruptedException {
     List<Note> notices = new ArrayList<>();
     if (inputs.isWiderThanRequested()) {
@@ -132,20 +137,21 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
     if (inputs.incident().mode().revertsEarlierRun()) {
       notices.addAll(
           CreatedAccess.warningsFor(
-              writes.plan(), List.of(inputs.incident().older(), cluster.mounts())));
+              writePlan.plan(), List.of(inputs.incident().olderMounts(), cluster.mounts())));
     }
-    if (inputs.incident().versions().size() > 1) {
-      notices.add(PlanNotice.SERVER_UPGRADED.noteWithValues(inputs.incident().versions()));
+    if (inputs.incident().serverVersions().size() > 1) {
+      notices.add(PlanNotice.SERVER_UPGRADED.noteWithValues(inputs.incident().serverVersions()));
     }
     inputs
-        .originalSearch()
-        .findLast(DeletedMountOrKey.recoveredBy(writes.plan(), inputs.incident()))
+        .newerSnapshotSearch()
+        .findLastSnapshotLocations(
+            DeletedMountOrKey.recoveredBy(writePlan.plan(), inputs.incident()))
         .forEach((path, location) -> {
-          FullPath original = FullPath.of(selection.namespace(), path);
-          if (writes.plan().changes().stream()
+          FullPath originalPath = FullPath.of(selection.namespace(), path);
+          if (writePlan.plan().changes().stream()
               .map(PlannedChange::path)
-              .anyMatch(original::equals)) {
-            notices.add(PlanNotice.NEWER_SNAPSHOT.noteAbout(original, location));
+              .anyMatch(originalPath::equals)) {
+            notices.add(PlanNotice.NEWER_SNAPSHOT.noteAbout(originalPath, location));
           }
         });
     return notices;
@@ -164,7 +170,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
 
   /** Returns how the incident changed each policy that was edited again afterwards. */
   public Map<FullPath, ChangedItem.PolicyTexts> conflictingPolicies() {
-    Set<FullPath> conflicts =
+    Set<FullPath> conflictPaths =
         plan.skipped().stream()
             .filter(skip -> skip.hasReason(MergeSkipReason.EDITED_LATER))
             .map(Skip::path)
@@ -172,20 +178,20 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
     Map<FullPath, ChangedItem.PolicyTexts> policies = new HashMap<>();
     for (ChangedItem item : inputs.incident().changes()) {
       FullPath path = FullPath.of(selection.namespace(), item.change().path());
-      item.policy()
-          .filter(texts -> conflicts.contains(path) && !texts.before().equals(texts.after()))
+      item.policyTexts()
+          .filter(texts -> conflictPaths.contains(path) && !texts.before().equals(texts.after()))
           .ifPresent(texts -> policies.put(path, texts));
     }
     return policies;
   }
 
-  public TargetCluster target() {
+  public TargetCluster targetCluster() {
     return cluster.target();
   }
 
   @Override
   public WritePlan writePlan() {
-    return writes;
+    return writePlan;
   }
 
   @Override
@@ -194,9 +200,9 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   }
 
   @Override
-  public Optional<PausePlan> pause() throws IOException, InterruptedException {
-    if (pause.isEmpty() && !writes.pauseContent().isEmpty() && !plan.isBlocked()) {
-      pause = Optional.of(PausePlan.of(cluster, source(), writes.pauseContent()));
+  public Optional<PausePlan> planPauseOnce() throws IOException, InterruptedException {
+    if (pause.isEmpty() && !writePlan.pauseContent().isEmpty() && !plan.isBlocked()) {
+      pause = Optional.of(PausePlan.prepare(cluster, sourceSnapshot(), writePlan.pauseContent()));
     }
     return pause;
   }
@@ -208,14 +214,15 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
    * conflict, and is otherwise empty.
    */
   public List<FullPath> differingPaths() throws IOException {
-    if (differing.isEmpty()
+    if (cachedDifferingPaths.isEmpty()
         && plan.skipped().stream().anyMatch(skip -> skip.category() == Skip.Category.CONFLICT)) {
-      differing = Optional.of(pathsOf(inputs.incident().changesUntil(cluster.snapshot())));
+      cachedDifferingPaths =
+          Optional.of(changedOrDeletedPaths(inputs.incident().diffAgainst(cluster.snapshot())));
     }
-    return differing.orElse(List.of());
+    return cachedDifferingPaths.orElse(List.of());
   }
 
-  private static List<FullPath> pathsOf(SnapshotDiff diff) {
+  private static List<FullPath> changedOrDeletedPaths(SnapshotDiff diff) {
     return diff.items().stream()
         .filter(item -> item.change().kind() != Change.Kind.ADDED)
         .flatMap(item -> item.paths().stream())
@@ -226,21 +233,21 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
 
   @Override
   public Optional<OpenSnapshot> findSourceSnapshot() {
-    return Optional.of(source());
+    return Optional.of(sourceSnapshot());
   }
 
-  public OpenSnapshot source() {
-    return inputs.incident().older().snapshot();
+  public OpenSnapshot sourceSnapshot() {
+    return inputs.incident().olderMounts().snapshot();
   }
 
   @Override
   public ComparedPaths comparedPaths() {
-    return inputs.incident().coverage(cluster.mounts(), selection);
+    return inputs.incident().comparedPaths(cluster.mounts(), selection);
   }
 
   @Override
-  public PlannedUndo leavingOut(PathsLeftOut paths) throws IOException, InterruptedException {
-    return planFor(inputs, selection.leavingOut(selection.leftOut().and(paths)));
+  public PlannedUndo replanWithout(PathsLeftOut paths) throws IOException, InterruptedException {
+    return planFor(inputs, selection.withPathsLeftOut(selection.pathsLeftOut().mergedWith(paths)));
   }
 
   /**
@@ -249,13 +256,13 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
    */
   public boolean canExclude(Set<FullPath> paths) throws IOException {
     Set<FullPath> prefixes = paths.stream().map(FullPath::asPrefix).collect(Collectors.toSet());
-    if (plan.paths()
+    if (plan.changedAndFailedPaths()
         .anyMatch(path ->
             !paths.contains(path) && !Collections.disjoint(prefixes, path.selfAndParents()))) {
       return false;
     }
     try {
-      SelectionCheck.require(
+      SelectionCheck.requirePathsMatchChanges(
           new UndoSelection(
               selection.namespace(), Set.of(), selection.exactPaths(), paths, Set.of(), Set.of()),
           _ -> true,
@@ -271,23 +278,24 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
    * Paths that were taken out of this plan, by the user or by a saved plan, are left out of the new
    * one too.
    */
-  public PlannedUndo withSelection(UndoSelection other) throws IOException, InterruptedException {
-    SelectionCheck.require(other, _ -> true, inputs.incident());
-    return planFor(inputs, other.leavingOut(selection.leftOut()));
+  public PlannedUndo replanWithSelection(UndoSelection newSelection)
+      throws IOException, InterruptedException {
+    SelectionCheck.requirePathsMatchChanges(newSelection, _ -> true, inputs.incident());
+    return planFor(inputs, newSelection.withPathsLeftOut(selection.pathsLeftOut()));
   }
 
   @Override
   public void deleteClusterSnapshot() throws IOException {
-    inputs.reader().deleteSnapshotFile();
+    inputs.clusterReader().deleteSnapshotFile();
   }
 
   @Override
-  public RunResult conclude(RunResult ofWrites) throws IOException, InterruptedException {
-    try (CurrentClusterReader afterwards = new CurrentClusterReader(inputs.connection())) {
+  public RunResult conclude(RunResult writeResult) throws IOException, InterruptedException {
+    try (CurrentClusterReader verificationReader = new CurrentClusterReader(inputs.connection())) {
       UndoVerdict verdict =
-          UndoVerdict.of(inputs.incident(), selection, afterwards.readWithoutTokenCheck());
-      differing = Optional.of(pathsOf(verdict.differencesSinceStart()));
-      return verdict.resultOf(plan, ofWrites);
+          UndoVerdict.of(inputs.incident(), selection, verificationReader.readWithoutTokenCheck());
+      cachedDifferingPaths = Optional.of(changedOrDeletedPaths(verdict.differencesSinceStart()));
+      return verdict.resultOf(plan, writeResult);
     } catch (ExplainedException failure) {
       if (!PermissionCheck.isDenial(failure)) {
         throw failure;

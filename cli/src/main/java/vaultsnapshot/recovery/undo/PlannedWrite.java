@@ -37,7 +37,7 @@ record PlannedWrite(
    * Returns a write that goes through the API, and that neither adds nor removes references to
    * other items' IDs.
    */
-  static PlannedWrite simple(WantedWrite wanted, Difference difference) {
+  static PlannedWrite throughApi(WantedWrite wanted, Difference difference) {
     return new PlannedWrite(wanted, difference, PauseContent.NOTHING, ReferenceChange.NONE);
   }
 

@@ -21,10 +21,10 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * that already names a change keeps that meaning, because two mounts can have swapped paths.
  */
 final class RenamedPaths {
-  private final Map<FullPath, FullPath> originals = new HashMap<>();
+  private final Map<FullPath, FullPath> originalPaths = new HashMap<>();
 
   /** The deleted items in moved mounts, by the paths that they would have now. */
-  private final Map<FullPath, FullPath> deleted = new HashMap<>();
+  private final Map<FullPath, FullPath> deletedItemPaths = new HashMap<>();
 
   private final List<ChangedItem> changes;
 
@@ -36,39 +36,43 @@ final class RenamedPaths {
       UndoMode mode) {
     this.changes = changes;
     for (ChangedItem item : changes) {
-      FullPath original = FullPath.of(namespace, item.change().path());
-      if (item.paths().contains(original.text())) {
-        originals.put(original, original);
+      FullPath originalPath = FullPath.of(namespace, item.change().path());
+      if (item.paths().contains(originalPath.text())) {
+        originalPaths.put(originalPath, originalPath);
         item.paths().stream()
             .map(FullPath::new)
             // A mount's tuning also has the mount's path, but is a change of its own.
-            .filter(path -> path.isPrefix() == original.isPrefix())
-            .forEach(path -> originals.putIfAbsent(path, original));
+            .filter(path -> path.isPrefix() == originalPath.isPrefix())
+            .forEach(path -> originalPaths.putIfAbsent(path, originalPath));
         // A run lists its paths under their former names.
         if (item.change().kind() == Change.Kind.DELETED && !mode.revertsEarlierRun()) {
-          inMovedMount(original, older, after).ifPresent(path -> deleted.put(path, original));
+          findPathInMovedMount(originalPath, older, after)
+              .ifPresent(path -> deletedItemPaths.put(path, originalPath));
         }
       }
     }
-    deleted.keySet().removeAll(originals.keySet());
+    deletedItemPaths.keySet().removeAll(originalPaths.keySet());
   }
 
-  private static Optional<FullPath> inMovedMount(
+  private static Optional<FullPath> findPathInMovedMount(
       FullPath item, SnapshotMounts older, ClusterState after) {
     return older
         .findMountOf(item.text())
-        .flatMap(old -> after.mount(old.uuid()).map(moved -> moved.mount().pathOf(item, old)));
+        .flatMap(oldMount ->
+            after
+                .mount(oldMount.uuid())
+                .map(movedMount -> movedMount.mount().pathAfterMove(item, oldMount)));
   }
 
-  Set<FullPath> ofDeletedItems() {
-    return deleted.keySet();
+  Set<FullPath> pathsOfDeletedItems() {
+    return deletedItemPaths.keySet();
   }
 
   UndoSelection toOriginalPaths(UndoSelection typed) {
-    Set<FullPath> lines = new HashSet<>();
-    typed.exactPaths().forEach(line -> lines.add(originals.getOrDefault(line, line)));
-    if (deleted.isEmpty()) {
-      return typed.with(lines, typed.excluded());
+    Set<FullPath> exactPaths = new HashSet<>();
+    typed.exactPaths().forEach(line -> exactPaths.add(originalPaths.getOrDefault(line, line)));
+    if (deletedItemPaths.isEmpty()) {
+      return typed.withExactAndExcludedPaths(exactPaths, typed.excludedPaths());
     }
     Set<FullPath> paths =
         unmatchedPaths(
@@ -76,23 +80,24 @@ final class RenamedPaths {
             changes.stream()
                 .filter(item -> item.change().kind() != Change.Kind.ADDED)
                 .map(item -> FullPath.of(typed.namespace(), item.change().path())));
-    Set<FullPath> exclusions = unmatchedPaths(typed.excluded(), originals.keySet().stream());
-    Set<FullPath> excluded = new HashSet<>(typed.excluded());
-    deleted.forEach((name, original) -> {
-      if (selects(exclusions, name)) {
-        excluded.add(original);
-      } else if ((typed.exactPaths().contains(name) || selects(paths, name))
-          && !selects(typed.excluded(), name)) {
-        lines.add(original);
+    Set<FullPath> unmatchedExclusions =
+        unmatchedPaths(typed.excludedPaths(), originalPaths.keySet().stream());
+    Set<FullPath> excludedPaths = new HashSet<>(typed.excludedPaths());
+    deletedItemPaths.forEach((currentPath, originalPath) -> {
+      if (selects(unmatchedExclusions, currentPath)) {
+        excludedPaths.add(originalPath);
+      } else if ((typed.exactPaths().contains(currentPath) || selects(paths, currentPath))
+          && !selects(typed.excludedPaths(), currentPath)) {
+        exactPaths.add(originalPath);
       }
     });
-    return typed.with(lines, excluded);
+    return typed.withExactAndExcludedPaths(exactPaths, excludedPaths);
   }
 
   private static Set<FullPath> unmatchedPaths(Set<FullPath> typed, Stream<FullPath> items) {
-    Set<FullPath> rest = new HashSet<>(typed);
-    items.forEach(item -> UndoSelection.pathsThatSelect(item).forEach(rest::remove));
-    return rest;
+    Set<FullPath> unmatchedPaths = new HashSet<>(typed);
+    items.forEach(item -> UndoSelection.pathsThatSelect(item).forEach(unmatchedPaths::remove));
+    return unmatchedPaths;
   }
 
   private static boolean selects(Set<FullPath> typed, FullPath item) {

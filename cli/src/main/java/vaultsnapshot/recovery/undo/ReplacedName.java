@@ -11,11 +11,11 @@ final class ReplacedName {
 
   private ReplacedName() {}
 
-  static String of(String name, Predicate<String> isFree) {
-    String free = name + SUFFIX;
-    for (int number = 2; !isFree.test(free); number++) {
-      free = name + SUFFIX + "-" + number;
+  static String findFreeName(String name, Predicate<String> isFree) {
+    String candidate = name + SUFFIX;
+    for (int number = 2; !isFree.test(candidate); number++) {
+      candidate = name + SUFFIX + "-" + number;
     }
-    return free;
+    return candidate;
   }
 }

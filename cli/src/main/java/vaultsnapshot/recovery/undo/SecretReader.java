@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
-import vaultsnapshot.recovery.snapshot.kv.KvVersions;
+import vaultsnapshot.recovery.snapshot.kv.KvVersionReader;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /**
@@ -33,7 +33,7 @@ final class SecretReader {
    * With at least this many secrets to read, scanning the metadata of all secrets in the engine is
    * faster than seeking to each secret.
    */
-  private static final int MANY = 10_000;
+  private static final int MIN_SECRETS_FOR_FULL_SCAN = 10_000;
 
   private final OpenSnapshot snapshot;
   private final Namespace namespace;
@@ -65,21 +65,21 @@ final class SecretReader {
   /**
    * Returns those of the given secrets that exist in this reader's snapshot, by secret ID.
    *
-   * @param secrets the secrets to read, as a map from each name to its storage record. The records
-   *     may come from another snapshot
+   * @param keysByName the secrets to read, as a map from each name to its storage record. The
+   *     records may come from another snapshot
    */
-  Map<String, SecretState> read(Map<String, ParsedStorageKey> secrets)
+  Map<String, SecretState> read(Map<String, ParsedStorageKey> keysByName)
       throws IOException, InterruptedException {
     KvMount mount = KvMount.of(engine.entry(), namespace).orElseThrow();
     if (mount.isVersioned()) {
-      readVersioned(mount, secrets);
+      readVersioned(mount, keysByName);
     } else {
       snapshot.scan(
-          secrets.keySet().stream().map(storagePrefix::concat).toList(),
+          keysByName.keySet().stream().map(storagePrefix::concat).toList(),
           (key, content) -> {
             String name = key.substring(storagePrefix.length());
-            if (secrets.containsKey(name)) {
-              put(
+            if (keysByName.containsKey(name)) {
+              addState(
                   new SecretState(
                           engine.uuid(),
                           name,
@@ -91,49 +91,49 @@ final class SecretReader {
                           Optional.empty(),
                           List.of(),
                           0)
-                      .withValue(parse(content.read())));
+                      .withValue(parseValue(content.read())));
             }
           });
     }
     return states;
   }
 
-  private void readVersioned(KvMount mount, Map<String, ParsedStorageKey> secrets)
+  private void readVersioned(KvMount mount, Map<String, ParsedStorageKey> keysByName)
       throws IOException, InterruptedException {
-    List<String> keys = secrets.values().stream().map(ParsedStorageKey::storageKey).toList();
+    List<String> keys = keysByName.values().stream().map(ParsedStorageKey::storageKey).toList();
     // Seek directly to the given storage keys only if they are few and all are KV v2 metadata keys.
     // Keys from a snapshot taken before an upgrade from KV v1 don't exist in this snapshot.
     boolean seeksByKey =
-        keys.size() < MANY
+        keys.size() < MIN_SECRETS_FOR_FULL_SCAN
             && keys.stream().allMatch(key -> key.startsWith(mount.listingStoragePrefix()));
     Instant takenAt = snapshot.takenAt();
-    Map<String, KvMetadata> readable = new HashMap<>();
+    Map<String, KvMetadata> secretsNeedingValue = new HashMap<>();
     snapshot.scan(
         seeksByKey ? keys : List.of(mount.listingStoragePrefix()),
         (key, content) -> {
           KvMetadata secret = KvMetadata.read(key, content.read());
-          if (secrets.containsKey(secret.name())) {
+          if (keysByName.containsKey(secret.name())) {
             boolean hasValue = !secret.isDeleted(takenAt);
-            put(withoutValue(secret, hasValue));
+            addState(stateWithoutValue(secret, hasValue));
             if (hasValue && needsValue.test(storagePrefix + secret.name())) {
-              readable.put(secret.name(), secret);
+              secretsNeedingValue.put(secret.name(), secret);
             }
           }
         });
-    KvVersions.readNewest(
+    KvVersionReader.readNewest(
         namespace,
         mount,
-        readable.values(),
+        secretsNeedingValue.values(),
         (name, value) ->
             states.computeIfPresent(
-                storagePrefix + name, (_, state) -> state.withValue(parse(value))));
+                storagePrefix + name, (_, state) -> state.withValue(parseValue(value))));
   }
 
-  private SecretState withoutValue(KvMetadata secret, boolean hasValue) {
+  private SecretState stateWithoutValue(KvMetadata secret, boolean hasValue) {
     return new SecretState(
         engine.uuid(),
         secret.name(),
-        hasValue ? SecretState.UNREAD : Optional.empty(),
+        hasValue ? SecretState.UNREAD_HASH : Optional.empty(),
         Map.of(),
         sharedSettings.computeIfAbsent(secret.settings(), settings -> settings),
         secret.currentVersion(),
@@ -143,7 +143,7 @@ final class SecretReader {
         secret.undestroyedVersions().size() + secret.destroyedVersions().size());
   }
 
-  private void put(SecretState state) {
+  private void addState(SecretState state) {
     states.put(storagePrefix + state.name(), state);
   }
 
@@ -152,7 +152,7 @@ final class SecretReader {
    * value doesn't abort the reading of the other secrets. A later attempt to write that secret
    * fails with the reason.
    */
-  private static JsonElement parse(byte[] value) {
+  private static JsonElement parseValue(byte[] value) {
     String text = new String(value, UTF_8);
     return Json.parseObject(text)
         .map(JsonElement.class::cast)

@@ -25,40 +25,43 @@ final class SecretTimes {
    * Returns the times at which each changed KV v2 secret was written or deleted, by its Vault path.
    */
   static Map<FullPath, WriteTimes> find(
-      List<ChangedItem> changes, OpenSnapshot from, OpenSnapshot to, TimeWindow window)
+      List<ChangedItem> changes,
+      OpenSnapshot beforeIncident,
+      OpenSnapshot afterIncident,
+      TimeWindow window)
       throws IOException {
-    Map<FullPath, WriteTimes> found = new HashMap<>();
+    Map<FullPath, WriteTimes> timesByPath = new HashMap<>();
     Map<String, ParsedStorageKey> candidates = new HashMap<>();
     for (ChangedItem item : changes) {
       if (item.parsedKey().type().form() == RecordType.Form.KV_METADATA
           && item.change().at().isPresent()) {
         // Start with only the time of the last change, so that the plan can show it even if the
         // scan below can't determine the times of all changes.
-        WriteTimes last = new WriteTimes(List.of(item.change().at().get()), false);
-        item.paths().forEach(path -> found.put(new FullPath(path), last));
+        WriteTimes lastChangeTime = new WriteTimes(List.of(item.change().at().get()), false);
+        item.paths().forEach(path -> timesByPath.put(new FullPath(path), lastChangeTime));
         if (!item.change().createdAgain()) {
           candidates.put(item.parsedKey().storageKey(), item.parsedKey());
         }
       }
     }
-    Map<String, byte[]> earlier = from.readAll(candidates.keySet());
-    Instant takenAt = to.takenAt();
+    Map<String, byte[]> oldRecords = beforeIncident.readRecords(candidates.keySet());
+    Instant takenAt = afterIncident.takenAt();
 
-    to.scan(
-        earlier.keySet(),
+    afterIncident.scan(
+        oldRecords.keySet(),
         (key, content) -> {
-          byte[] old = earlier.get(key);
+          byte[] oldRecord = oldRecords.get(key);
           ParsedStorageKey parsedKey = candidates.get(key);
-          if (old != null && parsedKey != null) {
+          if (oldRecord != null && parsedKey != null) {
             KvMetadata secret = KvMetadata.read(key, content.read());
-            List<Instant> times = secret.changeTimesSince(KvMetadata.read(key, old), takenAt);
+            List<Instant> times = secret.changeTimesSince(KvMetadata.read(key, oldRecord), takenAt);
             if (!times.isEmpty()) {
-              found.put(
+              timesByPath.put(
                   new FullPath(parsedKey.mountPath() + secret.name()),
                   new WriteTimes(times, times.stream().allMatch(window::excludes)));
             }
           }
         });
-    return found;
+    return timesByPath;
   }
 }

@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.snapshot.LazyContent;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
-import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.recovery.write.api.LiveMount;
@@ -28,36 +28,39 @@ import vaultsnapshot.recovery.write.api.LiveSecret;
  * Reverts the secrets of one KV engine through the API. The old values are streamed from the
  * snapshot from before the incident while they are written.
  */
-record SecretWrites(LiveMount live, StepWriter writer) {
+record SecretWrites(LiveMount engine, StepWriter writer) {
   /**
    * With at least this many secrets to write, scanning all of the engine's secrets in the snapshot
    * is faster than computing the storage key of each one.
    */
-  private static final int MANY = 1_000;
+  private static final int MIN_SECRETS_FOR_FULL_SCAN = 1_000;
 
   void run(SnapshotMounts older, List<WantedWrite.KvSecret> secrets)
       throws IOException, InterruptedException {
-    Map<String, WantedWrite.KvSecret> withValue = new HashMap<>();
-    NamespacedMount old = older.byUuid(live.uuid()).orElseThrow();
+    Map<String, WantedWrite.KvSecret> valueRevertsByName = new HashMap<>();
+    NamespacedMount oldMount = older.byUuid(engine.uuid()).orElseThrow();
     ParallelCalls.run(
-        live.api().parallelism(),
+        engine.api().parallelism(),
         calls -> {
           for (WantedWrite.KvSecret secret : secrets) {
             if (secret.revertsValue()) {
-              withValue.put(secret.old().name(), secret);
+              valueRevertsByName.put(secret.old().name(), secret);
             } else {
               calls.add(() -> write(secret, Optional::empty));
             }
           }
-          new KvSecrets(older.namespaceContaining(old))
+          new KvSecretReader(older.namespaceContaining(oldMount))
               .read(
-                  old.entry(),
-                  withValue.size() < MANY ? withValue.keySet() : List.of(""),
-                  new Newest(withValue.keySet()),
+                  oldMount.entry(),
+                  valueRevertsByName.size() < MIN_SECRETS_FOR_FULL_SCAN
+                      ? valueRevertsByName.keySet()
+                      : List.of(""),
+                  new NewestVersionFilter(valueRevertsByName.keySet()),
                   (path, value) -> {
                     WantedWrite.KvSecret secret =
                         Objects.requireNonNull(
-                            withValue.get(path.substring(old.entry().path().length())));
+                            valueRevertsByName.get(
+                                path.substring(oldMount.entry().path().length())));
                     calls.add(() -> write(secret, () -> Optional.of(value.read())));
                   });
         });
@@ -65,39 +68,45 @@ record SecretWrites(LiveMount live, StepWriter writer) {
 
   private void write(WantedWrite.KvSecret secret, LazyContent<Optional<KvSecret>> value)
       throws IOException, InterruptedException {
-    writer.attempt(secret.item().path(), Probe.withoutReadBack(() -> read(secret, value.read())));
+    writer.tryWrite(
+        secret.item().path(), Probe.withoutReadBack(() -> probeSecret(secret, value.read())));
   }
 
-  private Probe.ItemState read(WantedWrite.KvSecret secret, Optional<KvSecret> value)
+  private Probe.ItemState probeSecret(WantedWrite.KvSecret secret, Optional<KvSecret> value)
       throws IOException, InterruptedException {
-    LiveSecret current = new LiveSecret(live, secret.old().name(), Json.of());
-    if (isAsExpected(current, secret)) {
-      return new Probe.Pending(() -> current.write(secret.settings(), value));
+    LiveSecret liveSecret = new LiveSecret(engine, secret.old().name(), Json.of());
+    if (isAsExpected(liveSecret, secret)) {
+      return new Probe.Pending(() -> liveSecret.write(secret.settings(), value));
     }
     boolean hasValue =
         value.isEmpty()
-            ? current.hasMetadata()
-            : current.hasNewValue(
+            ? liveSecret.hasMetadata()
+            : liveSecret.hasNewValue(
                 value.get(), secret.current().map(SecretState::version).orElse(0L));
-    return hasValue && current.hasSettings(secret.settings()) ? Probe.DONE : Probe.CHANGED;
+    return hasValue && liveSecret.hasSettings(secret.settings()) ? Probe.DONE : Probe.CHANGED;
   }
 
-  private boolean isAsExpected(LiveSecret current, WantedWrite.KvSecret secret)
+  private boolean isAsExpected(LiveSecret liveSecret, WantedWrite.KvSecret secret)
       throws IOException, InterruptedException {
-    Optional<SecretState> expected = secret.current();
+    Optional<SecretState> expectedState = secret.current();
     String name = secret.old().name();
-    if (!live.isVersioned()) {
-      return live.read(name).map(SecretState::hashOf).equals(expected.flatMap(SecretState::hash));
+    if (!engine.isVersioned()) {
+      return engine
+          .read(name)
+          .map(SecretState::hashOf)
+          .equals(expectedState.flatMap(SecretState::valueHash));
     }
-    if (expected.isEmpty()) {
-      return !current.hasMetadata();
+    if (expectedState.isEmpty()) {
+      return !liveSecret.hasMetadata();
     }
-    return current.isStillAtVersion(
-            expected.get().version(), expected.get().writtenAt(), expected.get().hash().isPresent())
-        && current.hasSettings(expected.get().settings())
+    return liveSecret.isStillAtVersion(
+            expectedState.get().version(),
+            expectedState.get().writtenAt(),
+            expectedState.get().valueHash().isPresent())
+        && liveSecret.hasSettings(expectedState.get().settings())
         && (!secret.revertsValue()
             || secret.isFromDestroyedVersion()
-            || !current.isDestroyed(secret.old().version()));
+            || !liveSecret.isDestroyed(secret.old().version()));
   }
 
   /**
@@ -105,36 +114,38 @@ record SecretWrites(LiveMount live, StepWriter writer) {
    * cancels those deletions. The write undeletes the versions, which makes Vault recompute their
    * deletion time from the current settings.
    */
-  static Probe.ItemState probeUndelete(LiveMount live, WantedWrite.CancelDeletions kept)
+  static Probe.ItemState probeUndelete(LiveMount engine, WantedWrite.CancelDeletions cancellation)
       throws IOException, InterruptedException {
     JsonObject versions =
-        Json.objectOrEmpty(live.read("metadata/" + kept.secret()).orElse(Json.of()), "versions");
+        Json.objectOrEmpty(
+            engine.read("metadata/" + cancellation.secretName()).orElse(Json.of()), "versions");
     // Only undelete versions whose deletion time is still the one in the plan. A different time
     // means that someone has deleted the version on purpose since planning.
-    List<Long> unchanged =
-        kept.deletionTimes().keySet().stream()
+    List<Long> versionsToUndelete =
+        cancellation.deletionTimes().keySet().stream()
             .filter(number ->
                 Json.text(Json.objectOrEmpty(versions, number.toString()), "deletion_time")
                     .filter(time ->
                         !time.isEmpty()
-                            && Instant.parse(time).equals(kept.deletionTimes().get(number)))
+                            && Instant.parse(time).equals(cancellation.deletionTimes().get(number)))
                     .isPresent())
             .toList();
-    return unchanged.isEmpty()
+    return versionsToUndelete.isEmpty()
         ? Probe.DONE
-        : new Probe.Pending(
-            () -> live.write("undelete/" + kept.secret(), Json.of("versions", unchanged)));
+        : new Probe.Pending(() ->
+            engine.write(
+                "undelete/" + cancellation.secretName(), Json.of("versions", versionsToUndelete)));
   }
 
   /** A filter that selects the newest version of each of the named secrets. */
-  private record Newest(Set<String> names) implements KvSecrets.SecretFilter {
+  private record NewestVersionFilter(Set<String> names) implements KvSecretReader.SecretFilter {
     @Override
     public boolean recordAndTestWanted(String name) {
       return names.contains(name);
     }
 
     @Override
-    public Optional<Long> version(KvMetadata secret, Instant takenAt) {
+    public Optional<Long> chooseVersion(KvMetadata secret, Instant takenAt) {
       return recordAndTestWanted(secret.name())
           ? Optional.of(secret.currentVersion())
           : Optional.empty();

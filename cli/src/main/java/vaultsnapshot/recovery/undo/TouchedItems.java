@@ -41,18 +41,19 @@ final class TouchedItems {
   /**
    * The records that the merge compares as an {@link ItemPart}, and never copies from the snapshot.
    */
-  private static final Set<Form> ONLY_COMPARED =
+  private static final Set<Form> COMPARE_ONLY_FORMS =
       EnumSet.of(Form.KV_SETTINGS, Form.AUTOPILOT, Form.AUDIT_DEVICES, Form.NAMESPACE);
 
   private final SnapshotMounts older;
-  private final StorageKeyParser olderNames;
+  private final StorageKeyParser olderKeyParser;
 
   private final TouchedStoredItems storedItems = new TouchedStoredItems();
 
   /**
-   * The storage keys of the changed records that are only compared, such as {@link #ONLY_COMPARED}.
+   * The storage keys of the changed records that are only compared, such as {@link
+   * #COMPARE_ONLY_FORMS}.
    */
-  private final Set<String> onlyComparedKeys = new HashSet<>();
+  private final Set<String> compareOnlyKeys = new HashSet<>();
 
   private final Set<String> auditDevicePrefixes = new HashSet<>();
   private final Set<String> identityPrefixes = new HashSet<>();
@@ -64,16 +65,16 @@ final class TouchedItems {
    * The changed KV secrets, by their engine's storage prefix and then by name. Each value
    * identifies the secret's main storage record, which in KV v2 is its metadata.
    */
-  private final Map<String, Map<String, ParsedStorageKey>> secrets = new HashMap<>();
+  private final Map<String, Map<String, ParsedStorageKey>> secretKeysByEngine = new HashMap<>();
 
   /**
    * Creates an empty set of items.
    *
    * @param older the snapshot from before the incident
    */
-  TouchedItems(SnapshotMounts older, StorageKeyParser olderNames) {
+  TouchedItems(SnapshotMounts older, StorageKeyParser olderKeyParser) {
     this.older = older;
-    this.olderNames = olderNames;
+    this.olderKeyParser = olderKeyParser;
   }
 
   /**
@@ -93,12 +94,12 @@ final class TouchedItems {
     for (NamespacedMount mount : older.all()) {
       String prefix = older.storagePrefixOf(mount);
       if (StalePasswords.hasStaticRoles(mount.entry())) {
-        prefixes.add(prefix + StalePasswords.STATIC_ROLES);
+        prefixes.add(prefix + StalePasswords.STATIC_ROLE_PREFIX);
       } else if (mount.entry().typeWithoutNsPrefix().equals("identity")) {
         prefixes.add(prefix + "oidc_tokens/named_keys/");
       }
     }
-    StoredItem.find(older.snapshot(), olderNames, prefixes, (_, _) -> true)
+    StoredItem.find(older.snapshot(), olderKeyParser, prefixes, (_, _) -> true)
         .forEach((id, item) -> add(item.parsedKey(), Set.of(id)));
   }
 
@@ -117,31 +118,31 @@ final class TouchedItems {
    * Remembers the contents of the mounts that replace deleted ones, to notice later work in them.
    * Call this after reading the two past states: only later reads compare the contents.
    *
-   * @param after the snapshot from after the incident
+   * @param mountsAfterIncident the snapshot from after the incident
    */
-  void addSuccessorMounts(SnapshotMounts after) throws IOException {
-    Set<FullPath> freed = new HashSet<>();
-    for (NamespacedMount old : older.all()) {
-      if (after.byUuid(old.uuid()).isEmpty()) {
-        freed.add(old.path());
+  void addSuccessorMounts(SnapshotMounts mountsAfterIncident) throws IOException {
+    Set<FullPath> freedPaths = new HashSet<>();
+    for (NamespacedMount oldMount : older.all()) {
+      if (mountsAfterIncident.byUuid(oldMount.uuid()).isEmpty()) {
+        freedPaths.add(oldMount.path());
       }
     }
-    for (NamespacedMount mount : after.all()) {
+    for (NamespacedMount mount : mountsAfterIncident.all()) {
       boolean isNew = older.byUuid(mount.uuid()).isEmpty();
-      if (isNew && freed.contains(mount.path()) && MountWritePlanner.hasMovableType(mount)) {
-        successorMounts.put(mount.uuid(), new MountContents(after, mount));
+      if (isNew && freedPaths.contains(mount.path()) && MountWritePlanner.hasMovableType(mount)) {
+        successorMounts.put(mount.uuid(), new MountContents(mountsAfterIncident, mount));
       }
     }
   }
 
-  private List<FullPath> laterChanges(SnapshotMounts mounts, NamespacedMount mount)
+  private List<FullPath> findPathsChangedLater(SnapshotMounts mounts, NamespacedMount mount)
       throws IOException {
-    MountContents afterIncident = successorMounts.get(mount.uuid());
-    if (afterIncident == null) {
+    MountContents contentsAfterIncident = successorMounts.get(mount.uuid());
+    if (contentsAfterIncident == null) {
       return List.of();
     }
     return new MountContents(mounts, mount)
-        .changesSince(afterIncident, mounts.snapshot().takenAt()).stream()
+        .pathsChangedSince(contentsAfterIncident, mounts.snapshot().takenAt()).stream()
             .map(mount.path()::resolve)
             .toList();
   }
@@ -155,14 +156,14 @@ final class TouchedItems {
     } else if (form == Form.KV_METADATA || form == Form.OPAQUE) {
       // These are the forms of secrets in KV v2 and KV v1.
       addSecret(parsedKey, ids.iterator().next());
-    } else if (olderNames.isRecoverable(parsedKey) && !ONLY_COMPARED.contains(form)) {
+    } else if (olderKeyParser.isRecoverable(parsedKey) && !COMPARE_ONLY_FORMS.contains(form)) {
       storedItems.add(parsedKey, ids);
     } else if (form == Form.AUDIT_DEVICES) {
       // Scan the records of all audit devices, because OpenBao stores a device under a new storage
       // key when it is enabled again.
       auditDevicePrefixes.add(parsedKey.storageKey().replaceFirst("audit/.*", "audit"));
     } else if (form != Form.MOUNTS) { // All mounts are read anyway.
-      onlyComparedKeys.add(parsedKey.storageKey());
+      compareOnlyKeys.add(parsedKey.storageKey());
     }
   }
 
@@ -170,7 +171,7 @@ final class TouchedItems {
     // A secret's ID is its engine's storage prefix, followed by its name.
     String enginePrefix = parsedKey.mountStoragePrefix();
     String name = id.substring(enginePrefix.length());
-    secrets.computeIfAbsent(enginePrefix, _ -> new HashMap<>()).put(name, parsedKey);
+    secretKeysByEngine.computeIfAbsent(enginePrefix, _ -> new HashMap<>()).put(name, parsedKey);
   }
 
   /**
@@ -183,9 +184,10 @@ final class TouchedItems {
       throws IOException, InterruptedException {
     Map<String, SecretState> states = new LinkedHashMap<>();
     for (NamespacedMount mount : mounts.all()) {
-      Map<String, ParsedStorageKey> inMount = secrets.get(mounts.storagePrefixOf(mount));
-      if (inMount != null && !mount.entry().isTainted()) {
-        states.putAll(new SecretReader(mounts, mount, needsValue).read(inMount));
+      Map<String, ParsedStorageKey> keysByName =
+          secretKeysByEngine.get(mounts.storagePrefixOf(mount));
+      if (keysByName != null && !mount.entry().isTainted()) {
+        states.putAll(new SecretReader(mounts, mount, needsValue).read(keysByName));
       }
     }
     return states;
@@ -201,16 +203,17 @@ final class TouchedItems {
       throws IOException {
     OpenSnapshot snapshot = mounts.snapshot();
     StorageKeyParser keyParser = new StorageKeyParser(snapshot);
-    Map<String, MountState> mounted = new LinkedHashMap<>();
+    Map<String, MountState> mountsByUuid = new LinkedHashMap<>();
     Map<String, IdentityStore> identities = new HashMap<>();
     for (NamespacedMount mount : mounts.all()) {
       String prefix = mounts.storagePrefixOf(mount);
       boolean isNewAndEmpty =
           older.byUuid(mount.uuid()).isEmpty()
               && !mount.entry().existsInEveryNamespace()
-              && mounts.namespaceContaining(mount).isEmpty(mount.entry());
-      mounted.put(
-          mount.uuid(), new MountState(mount, prefix, isNewAndEmpty, laterChanges(mounts, mount)));
+              && mounts.namespaceContaining(mount).isMountEmpty(mount.entry());
+      mountsByUuid.put(
+          mount.uuid(),
+          new MountState(mount, prefix, isNewAndEmpty, findPathsChangedLater(mounts, mount)));
       if (identityPrefixes.contains(prefix)) {
         identities.put(prefix, IdentityStore.read(snapshot, prefix));
       }
@@ -219,24 +222,24 @@ final class TouchedItems {
     Namespace.storagePrefixesByPath(snapshot)
         .forEach((path, prefix) -> namespaces.put(prefix, new FullPath(path)));
     return new ClusterState(
-        mounted,
+        mountsByUuid,
         namespaces,
         storedItems.read(snapshot, keyParser),
-        readOnlyComparedItems(snapshot, keyParser),
+        readCompareOnlyItems(snapshot, keyParser),
         /* secrets= */ Map.of(),
         identities,
         quotaPaths);
   }
 
-  private Map<String, ItemPart> readOnlyComparedItems(
+  private Map<String, ItemPart> readCompareOnlyItems(
       OpenSnapshot snapshot, StorageKeyParser keyParser) throws IOException {
     Map<String, ItemPart> parts = new HashMap<>();
     Instant takenAt = snapshot.takenAt();
     snapshot.scan(
-        Stream.concat(onlyComparedKeys.stream(), auditDevicePrefixes.stream()).toList(),
+        Stream.concat(compareOnlyKeys.stream(), auditDevicePrefixes.stream()).toList(),
         (key, content) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
-          if (onlyComparedKeys.contains(key) || parsedKey.type().form() == Form.AUDIT_DEVICES) {
+          if (compareOnlyKeys.contains(key) || parsedKey.type().form() == Form.AUDIT_DEVICES) {
             RecordReader.read(parsedKey, content.read(), takenAt)
                 .forEach(part -> parts.put(part.id(), part));
           }

@@ -25,7 +25,7 @@ final class TouchedStoredItems {
   private final Set<String> itemPrefixes = new HashSet<>();
 
   private final Set<String> policyPrefixes = new HashSet<>();
-  private boolean hasQuotas;
+  private boolean includesAllQuotas;
 
   void add(ParsedStorageKey parsedKey, Set<String> ids) {
     itemIds.addAll(ids);
@@ -34,7 +34,7 @@ final class TouchedStoredItems {
   }
 
   void addAllQuotas() {
-    hasQuotas = true;
+    includesAllQuotas = true;
     itemPrefixes.add("sys/" + Quotas.PREFIX);
   }
 
@@ -58,10 +58,10 @@ final class TouchedStoredItems {
   /** Reads the items that a snapshot has, by item ID. */
   Map<String, StoredItem> read(OpenSnapshot snapshot, StorageKeyParser keyParser)
       throws IOException {
-    Map<String, StoredItem> found =
+    Map<String, StoredItem> itemsById =
         StoredItem.find(snapshot, keyParser, itemPrefixes, this::isNeededForMerge);
-    found.values().removeIf(item -> item.mainPart().isEmpty());
-    return found;
+    itemsById.values().removeIf(item -> item.mainPart().isEmpty());
+    return itemsById;
   }
 
   private boolean isNeededForMerge(String path, ParsedStorageKey parsedKey) {
@@ -78,7 +78,7 @@ final class TouchedStoredItems {
   private boolean isReadEvenIfUnchanged(ParsedStorageKey parsedKey) {
     return parsedKey.type().form().isStoredById()
         || CaRecords.mustBeLoaded(parsedKey)
-        || (hasQuotas && parsedKey.isQuota())
+        || (includesAllQuotas && parsedKey.isQuota())
         || policyPrefixes.stream().anyMatch(parsedKey.storageKey()::startsWith);
   }
 

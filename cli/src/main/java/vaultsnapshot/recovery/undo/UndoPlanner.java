@@ -117,23 +117,24 @@ public final class UndoPlanner {
   /**
    * Returns the plan for the undo, without writing anything.
    *
-   * @param added the paths of the items that the incident created. The plan lists them but doesn't
-   *     delete them
+   * @param addedPaths the paths of the items that the incident created. The plan lists them but
+   *     doesn't delete them
    */
-  public WritePlan plan(List<FullPath> added) throws IOException, InterruptedException {
-    IdIndexes ids = new IdIndexes(older, cluster::mounts);
+  public WritePlan plan(List<FullPath> addedPaths) throws IOException, InterruptedException {
+    IdIndexes idIndexes = new IdIndexes(older, cluster::mounts);
     Map<String, Skip> refusedById = new HashMap<>();
     // Other writes can depend on a refused write, so merge again without it until none is refused.
     // This ends, because a merge leaves out the refused items.
     while (true) {
-      MergeResult merge = merger.merge(selection.withUnwritableIds(refusedById.keySet()));
-      ApiWritePlanner api = new ApiWritePlanner(cluster.mounts(), merge.wantedWrites());
-      List<PlannedWrite> writes = router().route(merge.wantedWrites(), ids, api);
-      ReferenceCheck.Result references = checkReferences(writes, ids);
-      Map<String, Skip> refusals = findRefusals(writes, references);
+      MergeResult mergeResult = merger.merge(selection.withUnwritableIds(refusedById.keySet()));
+      ApiWritePlanner apiPlanner =
+          new ApiWritePlanner(cluster.mounts(), mergeResult.wantedWrites());
+      List<PlannedWrite> writes = router().route(mergeResult.wantedWrites(), idIndexes, apiPlanner);
+      ReferenceCheck.Result referenceResult = checkReferences(writes, idIndexes);
+      Map<String, Skip> refusals = findRefusals(writes, referenceResult);
       if (refusals.isEmpty()) {
-        List<Skip> leftOut = leftOut(refusedById.values(), merge, added);
-        return assemble(chooseRoutes(writes), api, references, leftOut);
+        List<Skip> leftOut = collectSkips(refusedById.values(), mergeResult, addedPaths);
+        return assemble(chooseRoutes(writes), apiPlanner, referenceResult, leftOut);
       }
       refusals.forEach(refusedById::putIfAbsent);
     }
@@ -143,11 +144,13 @@ public final class UndoPlanner {
     return new UndoRouter(older, cluster.mounts(), states, selection);
   }
 
-  private static List<Skip> leftOut(
-      Collection<Skip> refused, MergeResult merge, List<FullPath> added) {
-    List<Skip> skipped = new ArrayList<>(refused);
-    merge.unreverted().forEach(unrevertedChange -> skipped.add(unrevertedChange.asSkip()));
-    added.forEach(
+  private static List<Skip> collectSkips(
+      Collection<Skip> refusals, MergeResult mergeResult, List<FullPath> addedPaths) {
+    List<Skip> skipped = new ArrayList<>(refusals);
+    mergeResult
+        .unrevertedChanges()
+        .forEach(unrevertedChange -> skipped.add(unrevertedChange.asSkip()));
+    addedPaths.forEach(
         path -> skipped.add(new Skip(path, Skip.Category.ADDED, IntendedOmission.ADDED.note())));
     return skipped;
   }
@@ -156,16 +159,17 @@ public final class UndoPlanner {
    * Avoids the pause if the API can write all of its content exactly. If the undo pauses anyway, it
    * also moves policies, entities and groups into the pause, which applies them atomically.
    */
-  private Routing chooseRoutes(List<PlannedWrite> routed) throws IOException, InterruptedException {
-    RoleWrites roles = findRoleWritesInsteadOfPause(routed);
-    if (!roles.isEmpty()) {
-      return new Routing(routed, PauseContent.NOTHING, roles);
+  private Routing chooseRoutes(List<PlannedWrite> routedWrites)
+      throws IOException, InterruptedException {
+    RoleWrites roleWrites = findRoleWritesInsteadOfPause(routedWrites);
+    if (!roleWrites.isEmpty()) {
+      return new Routing(routedWrites, PauseContent.NOTHING, roleWrites);
     }
 
-    boolean pauses = routed.stream().anyMatch(write -> !write.pauseContent().isEmpty());
-    List<PlannedWrite> writes = routed;
-    if (pauses && cluster.canWriteAccessItemsInPause(older.snapshot())) {
-      writes = router().withAccessInPause(routed);
+    boolean needsPause = routedWrites.stream().anyMatch(write -> !write.pauseContent().isEmpty());
+    List<PlannedWrite> writes = routedWrites;
+    if (needsPause && cluster.canWriteAccessItemsInPause(older.snapshot())) {
+      writes = router().withAccessInPause(routedWrites);
     }
     PauseContent pause =
         PauseContent.join(writes.stream().map(PlannedWrite::pauseContent).toList());
@@ -173,7 +177,10 @@ public final class UndoPlanner {
   }
 
   private WritePlan assemble(
-      Routing routing, ApiWritePlanner api, ReferenceCheck.Result references, List<Skip> leftOut)
+      Routing routing,
+      ApiWritePlanner apiPlanner,
+      ReferenceCheck.Result referenceResult,
+      List<Skip> leftOut)
       throws IOException, InterruptedException {
     List<PlannedWrite> writes = routing.writes();
     PauseContent pause = routing.pause();
@@ -181,16 +188,16 @@ public final class UndoPlanner {
     if (!writes.isEmpty()) {
       skipped.addAll(findObstacles(writes, pause));
     }
-    skipped.addAll(findDeadReferences(writes, references));
+    skipped.addAll(findDeadReferences(writes, referenceResult));
 
-    Task<DataApi> activeNode = cluster.activeNode();
+    Task<DataApi> activeNode = cluster.lazyActiveNodeApi();
     WritePlan plan =
         new WritePlan(
-            steps(routing, api, activeNode),
+            buildSteps(routing, apiPlanner, activeNode),
             pause,
             skipped,
-            PlanNotice.ofWholeMounts(pause.mounts()),
-            /* unchanged= */ 0,
+            PlanNotice.notesForWholeMounts(pause.mounts()),
+            /* unchangedCount= */ 0,
             /* ping= */ () -> activeNode.run().ping());
     return plan.orderedFor(new LiveOperatorRights(DataApi.of(cluster.session(), ""), older));
   }
@@ -206,10 +213,10 @@ public final class UndoPlanner {
         .filter(write ->
             write.pauseContent().isEmpty() && !(write.wanted() instanceof WantedWrite.KvSecret))
         .forEach(write -> otherApiChanges.put(write.path(), write.difference()));
-    return RoleWrites.insteadOf(pauseParts(writes), cluster, older, otherApiChanges);
+    return RoleWrites.insteadOfPause(pauseContentByPath(writes), cluster, older, otherApiChanges);
   }
 
-  private static Map<FullPath, PauseContent> pauseParts(List<PlannedWrite> writes) {
+  private static Map<FullPath, PauseContent> pauseContentByPath(List<PlannedWrite> writes) {
     return writes.stream()
         .filter(write -> !write.pauseContent().isEmpty())
         .collect(
@@ -219,37 +226,38 @@ public final class UndoPlanner {
                 (one, other) -> PauseContent.join(List.of(one, other))));
   }
 
-  private List<WriteStep> steps(Routing routing, ApiWritePlanner api, Task<DataApi> activeNode)
+  private List<WriteStep> buildSteps(
+      Routing routing, ApiWritePlanner apiPlanner, Task<DataApi> activeNode)
       throws IOException, InterruptedException {
     Map<FullPath, AccessChange> access = findAccessChanges(routing);
     List<WriteStep> steps = new ArrayList<>();
-    List<ListedWrite<WantedWrite>> inPause = new ArrayList<>();
-    List<ListedWrite<WantedWrite>> throughApi = new ArrayList<>();
+    List<ListedWrite<WantedWrite>> pauseWrites = new ArrayList<>();
+    List<ListedWrite<WantedWrite>> apiWrites = new ArrayList<>();
     for (PlannedWrite write : routing.writes()) {
       Route route = routing.routeOf(write);
       PlannedChange change = describe(write, route, Optional.ofNullable(access.get(write.path())));
       switch (route) {
-        case API -> throughApi.add(new ListedWrite<>(write.wanted(), change));
-        case PAUSE -> inPause.add(new ListedWrite<>(write.wanted(), change));
+        case API -> apiWrites.add(new ListedWrite<>(write.wanted(), change));
+        case PAUSE -> pauseWrites.add(new ListedWrite<>(write.wanted(), change));
         case API_INSTEAD_OF_PAUSE -> steps.addAll(routing.rolesInsteadOfPause().steps(change));
       }
     }
 
-    if (!inPause.isEmpty()) {
-      steps.add(WriteStep.pause(inPause.stream().map(ListedWrite::change).toList()));
+    if (!pauseWrites.isEmpty()) {
+      steps.add(WriteStep.ofPause(pauseWrites.stream().map(ListedWrite::change).toList()));
     }
     steps.addAll(
-        new UndoSteps(throughApi, older, states.now, cluster, activeNode)
-            .build(api.engineSettings()));
+        new UndoSteps(apiWrites, older, states.now, cluster, activeNode)
+            .build(apiPlanner.loadEngineSettings()));
     steps.addAll(
         new MountMoves(activeNode, cluster, routing.pause())
-            .steps(Stream.concat(throughApi.stream(), inPause.stream()).toList()));
+            .steps(Stream.concat(apiWrites.stream(), pauseWrites.stream()).toList()));
     return steps;
   }
 
   private Map<FullPath, AccessChange> findAccessChanges(Routing routing)
       throws IOException, InterruptedException {
-    return AccessChanges.of(
+    return AccessChanges.findByPath(
         routing.writes().stream().map(PlannedWrite::path).toList(),
         List.of(older, cluster.mounts()),
         namespace -> PolicyHolders.countIn(cluster.mounts(), namespace),
@@ -261,9 +269,9 @@ public final class UndoPlanner {
     return write
         .difference()
         .withWrittenPaths(List.of(currentPath(write.wanted())))
-        .asChange(write.path(), access, /* pause= */ route == Route.PAUSE)
-        .withNotes(movedMount(write.wanted()))
-        .withMovedContents(write.movedMountHash());
+        .toPlannedChange(write.path(), access, /* needsPause= */ route == Route.PAUSE)
+        .withNotes(movedMountNotes(write.wanted()))
+        .withMovedMountHash(write.movedMountHash());
   }
 
   /**
@@ -277,26 +285,27 @@ public final class UndoPlanner {
       case WantedWrite.Item item ->
           item.current()
               .map(now -> new FullPath(now.path()))
-              .orElseGet(() -> pathIn(item.mount(), write));
+              .orElseGet(() -> pathInCurrentMount(item.mount(), write));
       case WantedWrite.Settings settings ->
           settings.type().form() == RecordType.Form.TUNING
               ? settings.mount().tuningPath()
-              : pathIn(settings.mount(), write);
-      case WantedWrite.KvSecret secret -> pathIn(secret.mount(), write);
-      case WantedWrite.FollowUp followUp -> pathIn(followUp.mount(), write);
+              : pathInCurrentMount(settings.mount(), write);
+      case WantedWrite.KvSecret secret -> pathInCurrentMount(secret.mount(), write);
+      case WantedWrite.FollowUp followUp -> pathInCurrentMount(followUp.mount(), write);
       case WantedWrite.WholeMount _, WantedWrite.Quota _ -> write.item().path();
     };
   }
 
-  private FullPath pathIn(NamespacedMount current, WantedWrite write) {
-    return current.pathOf(write.item().path(), older.byUuid(current.uuid()).orElse(current));
+  private FullPath pathInCurrentMount(NamespacedMount currentMount, WantedWrite write) {
+    return currentMount.pathAfterMove(
+        write.item().path(), older.byUuid(currentMount.uuid()).orElse(currentMount));
   }
 
   /**
    * Returns a note with the current path of the item's mount, if the mount has moved. The plan
    * lists the item under its old path, but the write goes to the mount's current path.
    */
-  private List<Note> movedMount(WantedWrite write) {
+  private List<Note> movedMountNotes(WantedWrite write) {
     Optional<NamespacedMount> mount =
         switch (write) {
           case WantedWrite.Settings settings -> Optional.of(settings.mount());
@@ -306,7 +315,10 @@ public final class UndoPlanner {
         };
     return mount
         .filter(now ->
-            older.byUuid(now.uuid()).filter(old -> !old.path().equals(now.path())).isPresent())
+            older
+                .byUuid(now.uuid())
+                .filter(oldMount -> !oldMount.path().equals(now.path()))
+                .isPresent())
         .map(now -> List.of(SideEffect.IN_MOVED_MOUNT.noteAbout(now.path())))
         .orElse(List.of());
   }
@@ -318,7 +330,8 @@ public final class UndoPlanner {
     Set<String> mountsLosingTokens = new HashSet<>();
     for (PlannedWrite write : writes) {
       switch (write.wanted()) {
-        case WantedWrite.EntityOrGroup each -> identities.add(each.asChange(/* shownPath= */ ""));
+        case WantedWrite.EntityOrGroup identity ->
+            identities.add(identity.asChange(/* shownPath= */ ""));
         case WantedWrite.Item item when item.current().isPresent() ->
             replacedPaths.add(write.path().text());
         case WantedWrite.Move move -> mountsLosingTokens.add(move.current().uuid());
@@ -327,33 +340,34 @@ public final class UndoPlanner {
         default -> {}
       }
     }
-    OperatorTokenCheck token =
+    OperatorTokenCheck tokenCheck =
         new OperatorTokenCheck(
             cluster, identities, method -> mountsLosingTokens.contains(method.uuid()));
-    return Obstacles.find(older, cluster, pause, token, replacedPaths::contains);
+    return Obstacles.find(older, cluster, pause, tokenCheck, replacedPaths::contains);
   }
 
   /**
    * Checks whether the writes would break references between items. Unlike in {@code recover}, the
    * result is keyed by item ID instead of by path.
    */
-  private ReferenceCheck.Result checkReferences(List<PlannedWrite> writes, IdIndexes ids)
+  private ReferenceCheck.Result checkReferences(List<PlannedWrite> writes, IdIndexes idIndexes)
       throws IOException, InterruptedException {
     Map<String, ReferenceChange> changes = new LinkedHashMap<>();
     writes.stream()
         .filter(write -> !write.references().isEmpty())
         .forEach(write -> changes.put(write.wanted().item().id(), write.references()));
 
-    return ReferenceCheck.run(changes, ids, Optional.empty());
+    return ReferenceCheck.run(changes, idIndexes, Optional.empty());
   }
 
   private static List<Skip> findDeadReferences(
-      List<PlannedWrite> writes, ReferenceCheck.Result references) {
+      List<PlannedWrite> writes, ReferenceCheck.Result referenceResult) {
     List<Skip> skipped = new ArrayList<>();
     for (PlannedWrite write : writes) {
-      List<Note> dead = references.deadReferences().get(write.wanted().item().id());
-      if (dead != null) {
-        skipped.add(new Skip(write.path(), Skip.Category.NEEDS_REPAIR, dead));
+      List<Note> deadReferenceNotes =
+          referenceResult.deadReferences().get(write.wanted().item().id());
+      if (deadReferenceNotes != null) {
+        skipped.add(new Skip(write.path(), Skip.Category.NEEDS_REPAIR, deadReferenceNotes));
       }
     }
     return skipped;
@@ -364,18 +378,20 @@ public final class UndoPlanner {
    * its namespace is locked, if planning it found a problem, or if it fails the reference check.
    */
   private Map<String, Skip> findRefusals(
-      List<PlannedWrite> writes, ReferenceCheck.Result references) throws IOException {
-    List<String> locked = Namespace.findLocked(cluster.snapshot());
+      List<PlannedWrite> writes, ReferenceCheck.Result referenceResult) throws IOException {
+    List<String> lockedNamespaces = Namespace.findLockedPaths(cluster.snapshot());
     Map<String, Skip> refusals = new HashMap<>();
     for (PlannedWrite write : writes) {
       ItemRef item = write.wanted().item();
       String namespace = FullPath.namespacePrefix(write.wanted().namespace());
-      Optional<String> lock = locked.stream().filter(namespace::startsWith).findFirst();
+      Optional<String> lockedNamespace =
+          lockedNamespaces.stream().filter(namespace::startsWith).findFirst();
       List<Note> reasons =
-          lock.map(path -> List.of(MergeSkipReason.NAMESPACE_LOCKED.noteAbout(new FullPath(path))))
+          lockedNamespace
+              .map(path -> List.of(MergeSkipReason.NAMESPACE_LOCKED.noteAbout(new FullPath(path))))
               .orElse(write.difference().problems());
       if (reasons.isEmpty()) {
-        reasons = references.refusals().getOrDefault(item.id(), List.of());
+        reasons = referenceResult.refusals().getOrDefault(item.id(), List.of());
       }
       if (reasons.isEmpty() && states.mode.revertsEarlierRun()) {
         reasons = findOccupiedMounts(write.pauseContent());
@@ -395,7 +411,7 @@ public final class UndoPlanner {
   private List<Note> findOccupiedMounts(PauseContent content) throws IOException {
     List<Note> reasons = new ArrayList<>();
     for (NamespacedMount mount : content.mounts()) {
-      reasons.addAll(Obstacles.atPathOf(mount, older, cluster.mounts(), content));
+      reasons.addAll(Obstacles.findPathConflicts(mount, older, cluster.mounts(), content));
     }
     return reasons;
   }

@@ -35,28 +35,30 @@ record UndoRouter(
     SnapshotMounts older, SnapshotMounts fresh, ThreeStates states, UndoSelection selection) {
   /**
    * Describes each write and chooses the API or a pause for it. The result has the same order as
-   * {@code wanted}.
+   * {@code wantedWrites}.
    */
-  List<PlannedWrite> route(List<WantedWrite> wanted, IdIndexes ids, ApiWritePlanner api)
+  List<PlannedWrite> route(
+      List<WantedWrite> wantedWrites, IdIndexes idIndexes, ApiWritePlanner apiPlanner)
       throws IOException, InterruptedException {
-    MountWritePlanner mounts = new MountWritePlanner(older, fresh, selection, ids);
-    ItemWritePlanner items = new ItemWritePlanner(fresh, states);
-    IdentityRecords records = new IdentityRecords(older, fresh, wanted, false);
-    IdentityDifferences remarks =
+    MountWritePlanner mountPlanner = new MountWritePlanner(older, fresh, selection, idIndexes);
+    ItemWritePlanner itemPlanner = new ItemWritePlanner(fresh, states);
+    IdentityRecords records = new IdentityRecords(older, fresh, wantedWrites, false);
+    IdentityDifferences differences =
         new IdentityDifferences(
             states, new StorageKeyParser(older.snapshot()), new StorageKeyParser(fresh.snapshot()));
 
-    Map<String, IdentityStore> afterwards = identitiesAfter(wanted);
+    Map<String, IdentityStore> identitiesAfterRun = identitiesAfterWrites(wantedWrites);
 
     List<PlannedWrite> writes = new ArrayList<>();
-    for (WantedWrite write : wanted) {
+    for (WantedWrite write : wantedWrites) {
       writes.add(
           switch (write) {
-            case WantedWrite.WholeMount mount -> mounts.plan(mount);
-            case WantedWrite.Move move -> mounts.plan(move);
-            case WantedWrite.Item item -> items.plan(item, false);
-            case WantedWrite.EntityOrGroup identity -> plan(identity, records, remarks, afterwards);
-            case WantedWrite.KvSecret secret -> api.plan(secret);
+            case WantedWrite.WholeMount mount -> mountPlanner.plan(mount);
+            case WantedWrite.Move move -> mountPlanner.plan(move);
+            case WantedWrite.Item item -> itemPlanner.plan(item, false);
+            case WantedWrite.EntityOrGroup identity ->
+                plan(identity, records, differences, identitiesAfterRun);
+            case WantedWrite.KvSecret secret -> apiPlanner.plan(secret);
             case WantedWrite.Settings settings -> ApiWritePlanner.plan(settings);
             case WantedWrite.Quota quota -> ApiWritePlanner.plan(quota);
             case WantedWrite.FollowUp followUp -> ApiWritePlanner.plan(followUp);
@@ -66,9 +68,9 @@ record UndoRouter(
   }
 
   /** Returns the entities and groups after these writes, by their mount's storage prefix. */
-  private Map<String, IdentityStore> identitiesAfter(List<WantedWrite> wanted) {
+  private Map<String, IdentityStore> identitiesAfterWrites(List<WantedWrite> wantedWrites) {
     Map<String, List<IdentityChange>> changes = new HashMap<>();
-    for (WantedWrite write : wanted) {
+    for (WantedWrite write : wantedWrites) {
       if (write instanceof WantedWrite.EntityOrGroup identity) {
         changes
             .computeIfAbsent(identity.mount().storagePrefix(), _ -> new ArrayList<>())
@@ -76,39 +78,46 @@ record UndoRouter(
       }
     }
     Map<String, IdentityStore> stores = new HashMap<>();
-    changes.forEach((prefix, all) -> stores.put(prefix, states.now.identitiesIn(prefix).with(all)));
+    changes.forEach((prefix, mountChanges) ->
+        stores.put(prefix, states.now.identitiesIn(prefix).withChanges(mountChanges)));
     return stores;
   }
 
   private PlannedWrite plan(
       WantedWrite.EntityOrGroup write,
       IdentityRecords records,
-      IdentityDifferences remarks,
-      Map<String, IdentityStore> afterwards) {
-    IdentityStore store = Objects.requireNonNull(afterwards.get(write.mount().storagePrefix()));
+      IdentityDifferences differences,
+      Map<String, IdentityStore> identitiesAfterRun) {
+    IdentityStore store =
+        Objects.requireNonNull(identitiesAfterRun.get(write.mount().storagePrefix()));
     Difference difference =
-        remarks
-            .of(write)
-            .withDiffFromReplacedItem(remarks.ofReplacement(write, store))
-            .withRemarks(Difference.State.DIFFERENT, remarks.ofAliasMembers(write))
+        differences
+            .describe(write)
+            .withDiffFromReplacedItem(differences.compareWithReplaced(write, store))
+            .withRemarks(Difference.State.DIFFERENT, differences.aliasMemberNotes(write))
             .withRemarks(
                 Difference.State.MISSING,
                 write.current().isEmpty() ? List.of(SideEffect.ORIGINAL_ID.note()) : List.of())
-            .withRemarks(Difference.State.DIFFERENT, regainedSubgroups(write, store))
+            .withRemarks(Difference.State.DIFFERENT, regainedSubgroupsNotes(write, store))
             .withWrittenPaths(writtenPaths(write));
     return new PlannedWrite(
-        write, difference, records.inPause(write), IdentityRecords.referencesOf(List.of(write)));
+        write,
+        difference,
+        records.pauseContentOf(write),
+        IdentityRecords.referenceChangeOf(List.of(write)));
   }
 
   /**
    * Returns a note with the subgroups that a group regains, if any. Vault stores these memberships
    * in the subgroups, so the group's fields don't show them.
    */
-  private List<Note> regainedSubgroups(WantedWrite.EntityOrGroup write, IdentityStore afterwards) {
-    IdentityStore now = states.now.identitiesIn(write.mount().storagePrefix());
-    return SideEffect.REGAINS_SUBGROUPS.noteIfAny(
+  private List<Note> regainedSubgroupsNotes(
+      WantedWrite.EntityOrGroup write, IdentityStore identitiesAfterRun) {
+    IdentityStore currentIdentities = states.now.identitiesIn(write.mount().storagePrefix());
+    return SideEffect.REGAINS_SUBGROUPS.noteListIfAny(
         write.wanted().filter(group -> !group.isEntity()).stream()
-            .flatMap(group -> afterwards.groupsGainedSince(now, group).stream())
+            .flatMap(
+                group -> identitiesAfterRun.groupsGainedSince(currentIdentities, group).stream())
             .map(Identity::name)
             .sorted()
             .toList());
@@ -120,10 +129,10 @@ record UndoRouter(
    * of this run must still select them.
    */
   private List<FullPath> writtenPaths(WantedWrite.EntityOrGroup write) {
-    IdentityStore now = states.now.identitiesIn(write.mount().storagePrefix());
+    IdentityStore currentIdentities = states.now.identitiesIn(write.mount().storagePrefix());
     Stream<FullPath> subgroups =
         write.wanted().filter(group -> !group.isEntity() && write.current().isEmpty()).stream()
-            .flatMap(group -> now.groupsReferencing(group).stream())
+            .flatMap(group -> currentIdentities.groupsReferencing(group).stream())
             .map(subgroup -> write.mount().path().resolve(subgroup.path()));
     return Stream.concat(Stream.of(write.currentPath()), subgroups.sorted()).toList();
   }
@@ -134,7 +143,7 @@ record UndoRouter(
    * access changes atomically.
    */
   List<PlannedWrite> withAccessInPause(List<PlannedWrite> writes) throws IOException {
-    ItemWritePlanner items = new ItemWritePlanner(fresh, states);
+    ItemWritePlanner itemPlanner = new ItemWritePlanner(fresh, states);
     IdentityRecords records =
         new IdentityRecords(
             older,
@@ -144,18 +153,21 @@ record UndoRouter(
                 .map(PlannedWrite::wanted)
                 .toList(),
             true);
-    List<PlannedWrite> moved = new ArrayList<>();
+    List<PlannedWrite> reroutedWrites = new ArrayList<>();
     for (PlannedWrite write : writes) {
-      moved.add(
+      reroutedWrites.add(
           switch (write.wanted()) {
             case WantedWrite.Item item when write.pauseContent().isEmpty() ->
-                items.plan(item, true);
+                itemPlanner.plan(item, true);
             case WantedWrite.EntityOrGroup identity when write.pauseContent().isEmpty() ->
                 new PlannedWrite(
-                    identity, write.difference(), records.inPause(identity), write.references());
+                    identity,
+                    write.difference(),
+                    records.pauseContentOf(identity),
+                    write.references());
             default -> write;
           });
     }
-    return moved;
+    return reroutedWrites;
   }
 }

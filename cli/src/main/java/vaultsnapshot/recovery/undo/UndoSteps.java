@@ -39,7 +39,7 @@ import vaultsnapshot.vault.DataApi;
 public final class UndoSteps {
   private final List<ListedWrite<WantedWrite>> writes;
   private final SnapshotMounts older;
-  private final ClusterState now;
+  private final ClusterState currentState;
   private final Task<DataApi> api;
   private final Task<OperatorAccess> operator;
   private final ItemProbes probes;
@@ -49,7 +49,7 @@ public final class UndoSteps {
    * The Vault paths of the KV engine configurations in which the run changes {@code max_versions}
    * or {@code delete_version_after}, by mount UUID.
    */
-  private final Map<String, FullPath> changedLimits = new HashMap<>();
+  private final Map<String, FullPath> changedLimitPaths = new HashMap<>();
 
   /**
    * Creates a builder for the given writes.
@@ -60,12 +60,12 @@ public final class UndoSteps {
   public UndoSteps(
       List<ListedWrite<WantedWrite>> writes,
       SnapshotMounts older,
-      ClusterState now,
+      ClusterState currentState,
       CurrentCluster cluster,
       Task<DataApi> api) {
     this.writes = writes;
     this.older = older;
-    this.now = now;
+    this.currentState = currentState;
     this.api = api;
     this.operator = Task.memoize(() -> OperatorAccess.read(DataApi.of(cluster.session(), "")));
     this.probes = new ItemProbes(api, older, cluster.target().isOpenBao());
@@ -81,54 +81,57 @@ public final class UndoSteps {
       throws IOException, InterruptedException {
     // Write settings before secrets, because a KV engine's max_versions and delete_version_after
     // apply to each new version.
-    all(WantedWrite.Settings.class).forEach(this::addSettings);
-    grouped(WantedWrite.KvSecret.class, secret -> secret.mount().uuid())
+    writesOfType(WantedWrite.Settings.class).forEach(this::addSettings);
+    groupWritesOfType(WantedWrite.KvSecret.class, secret -> secret.mount().uuid())
         .forEach(
             (uuid, secrets) -> addSecrets(secrets, Objects.requireNonNull(kvSettings.get(uuid))));
-    all(WantedWrite.CancelDeletions.class).forEach(this::addKeptVersions);
-    all(WantedWrite.Quota.class)
-        .forEach(quota -> add(Phase.SYSTEM, quota, () -> probes.read(quota.wanted())));
-    for (ListedWrite<WantedWrite.Item> item : all(WantedWrite.Item.class)) {
+    writesOfType(WantedWrite.CancelDeletions.class).forEach(this::addUndeleteSteps);
+    writesOfType(WantedWrite.Quota.class)
+        .forEach(quota -> addStep(Phase.SYSTEM, quota, () -> probes.read(quota.wantedWrite())));
+    for (ListedWrite<WantedWrite.Item> item : writesOfType(WantedWrite.Item.class)) {
       addItem(item);
     }
-    all(WantedWrite.Repair.class)
-        .forEach(repair -> steps.add(Repairs.step(repair.wanted(), repair.change(), api)));
+    writesOfType(WantedWrite.Repair.class)
+        .forEach(repair -> steps.add(Repairs.step(repair.wantedWrite(), repair.change(), api)));
     for (List<ListedWrite<WantedWrite.EntityOrGroup>> identities :
-        grouped(WantedWrite.EntityOrGroup.class, WantedWrite::namespace).values()) {
+        groupWritesOfType(WantedWrite.EntityOrGroup.class, WantedWrite::namespace).values()) {
       addIdentities(identities);
     }
     return steps;
   }
 
   private void addSettings(ListedWrite<WantedWrite.Settings> settings) {
-    add(Phase.DATA, settings, () -> probes.read(settings.wanted()));
+    addStep(Phase.DATA, settings, () -> probes.read(settings.wantedWrite()));
     if (KvVersionLimits.includesLimitField(settings.change().fields())) {
-      changedLimits.put(settings.wanted().mount().uuid(), settings.change().path());
+      changedLimitPaths.put(settings.wantedWrite().mount().uuid(), settings.change().path());
     }
   }
 
   private void addSecrets(List<ListedWrite<WantedWrite.KvSecret>> secrets, JsonObject settings) {
-    NamespacedMount mount = secrets.getFirst().wanted().mount();
-    List<WantedWrite.KvSecret> wanted = secrets.stream().map(ListedWrite::wanted).toList();
+    NamespacedMount mount = secrets.getFirst().wantedWrite().mount();
+    List<WantedWrite.KvSecret> wantedSecrets =
+        secrets.stream().map(ListedWrite::wantedWrite).toList();
     steps.add(
         new WriteStep(
                 Phase.DATA,
                 mount.namespace(),
                 secrets.stream().map(ListedWrite::change).toList(),
                 writer -> {
-                  if (!isBlockedByLimits(writer, mount)) {
-                    LiveMount live = probes.liveMount(mount);
-                    KvVersionLimits.requireAsPlanned(live, settings);
-                    new SecretWrites(live, writer)
+                  if (!failRestIfLimitsFailed(writer, mount)) {
+                    LiveMount liveMount = probes.requireLiveMount(mount);
+                    KvVersionLimits.requireAsPlanned(liveMount, settings);
+                    new SecretWrites(liveMount, writer)
                         .run(
                             older,
-                            wanted.stream()
-                                .filter(each -> writer.includes(each.item().path()))
+                            wantedSecrets.stream()
+                                .filter(write -> writer.includes(write.item().path()))
                                 .toList());
                   }
                 })
             .withSeparablePaths(
-                wanted.stream().map(each -> each.item().path()).collect(Collectors.toSet())));
+                wantedSecrets.stream()
+                    .map(write -> write.item().path())
+                    .collect(Collectors.toSet())));
   }
 
   /**
@@ -136,56 +139,57 @@ public final class UndoSteps {
    * The undelete is skipped if reverting {@code delete_version_after} failed, because it would then
    * only schedule a new deletion, which no later run would recognize as caused by the incident.
    */
-  private void addKeptVersions(ListedWrite<WantedWrite.CancelDeletions> listed) {
-    WantedWrite.CancelDeletions kept = listed.wanted();
+  private void addUndeleteSteps(ListedWrite<WantedWrite.CancelDeletions> listedWrite) {
+    WantedWrite.CancelDeletions cancellation = listedWrite.wantedWrite();
     steps.add(
         new WriteStep(
                 Phase.DATA,
-                kept.namespace(),
-                List.of(listed.change()),
+                cancellation.namespace(),
+                List.of(listedWrite.change()),
                 writer -> {
-                  if (isBlockedByLimits(writer, kept.mount())
-                      || writer.failRestIfBlockedBy(kept.item().path())) {
-                    writer.clearAdvice(kept.item().path());
+                  if (failRestIfLimitsFailed(writer, cancellation.mount())
+                      || writer.failRestIfBlockedBy(cancellation.item().path())) {
+                    writer.clearAdvice(cancellation.item().path());
                   } else {
-                    writer.attempt(
+                    writer.tryWrite(
                         Probe.withoutReadBack(() ->
-                            SecretWrites.probeUndelete(probes.liveMount(kept.mount()), kept)));
+                            SecretWrites.probeUndelete(
+                                probes.requireLiveMount(cancellation.mount()), cancellation)));
                   }
                 })
-            .withSeparablePaths(Set.of(listed.change().path())));
+            .withSeparablePaths(Set.of(listedWrite.change().path())));
     // Register the instructions for a manual undelete before any write, because the run can be
     // interrupted at any time. Once delete_version_after is reverted, a second undo whose period
     // extends to the present no longer finds these versions.
-    Note remedy =
+    Note undeleteAdvice =
         ItemProblem.UNDELETE_MANUALLY.noteAbout(
-            kept.mount().path().resolve("undelete/" + kept.secret()),
-            kept.deletionTimes().keySet().toArray());
+            cancellation.mount().path().resolve("undelete/" + cancellation.secretName()),
+            cancellation.deletionTimes().keySet().toArray());
     steps.add(
         new WriteStep(
             Phase.CHECK,
-            kept.namespace(),
-            List.of(listed.change()),
+            cancellation.namespace(),
+            List.of(listedWrite.change()),
             writer -> {
-              writer.setAdviceIfUnfinished(kept.item().path(), remedy);
-              writer.attempt(() -> Probe.DONE);
+              writer.setAdviceIfUnfinished(cancellation.item().path(), undeleteAdvice);
+              writer.tryWrite(() -> Probe.DONE);
             }));
   }
 
-  private boolean isBlockedByLimits(StepWriter writer, NamespacedMount mount) {
-    FullPath config = changedLimits.get(mount.uuid());
-    return config != null && writer.failRestIfBlockedBy(config);
+  private boolean failRestIfLimitsFailed(StepWriter writer, NamespacedMount mount) {
+    FullPath configPath = changedLimitPaths.get(mount.uuid());
+    return configPath != null && writer.failRestIfBlockedBy(configPath);
   }
 
   private void addItem(ListedWrite<WantedWrite.Item> item)
       throws IOException, InterruptedException {
-    String namespace = item.wanted().namespace();
-    Probe probe = () -> probes.read(item.wanted());
+    String namespace = item.wantedWrite().namespace();
+    Probe probe = () -> probes.read(item.wantedWrite());
     if (Policies.isPolicy(namespace, item.change().path())) {
       steps.addAll(Policies.steps(namespace, item.change(), probe, operator.run()));
     } else {
-      add(
-          item.wanted().mount().entry().existsInEveryNamespace() ? Phase.SYSTEM : Phase.DATA,
+      addStep(
+          item.wantedWrite().mount().entry().existsInEveryNamespace() ? Phase.SYSTEM : Phase.DATA,
           item,
           probe);
     }
@@ -193,44 +197,46 @@ public final class UndoSteps {
 
   private void addIdentities(List<ListedWrite<WantedWrite.EntityOrGroup>> identities)
       throws IOException, InterruptedException {
-    Set<FullPath> items =
-        all(WantedWrite.Item.class).stream()
+    Set<FullPath> itemPaths =
+        writesOfType(WantedWrite.Item.class).stream()
             .map(item -> item.change().path())
             .collect(Collectors.toSet());
-    MountState mount = identities.getFirst().wanted().mount();
+    MountState mount = identities.getFirst().wantedWrite().mount();
     steps.addAll(
         new IdentitySteps(
                 mount.mount(),
-                now.identitiesIn(mount.storagePrefix()),
-                identities.stream().map(ListedWrite::wanted).toList(),
+                currentState.identitiesIn(mount.storagePrefix()),
+                identities.stream().map(ListedWrite::wantedWrite).toList(),
                 identities.stream()
                     .collect(
                         Collectors.toMap(
-                            each -> each.wanted().item().id(), each -> List.of(each.change()))),
-                items::contains,
+                            write -> write.wantedWrite().item().id(),
+                            write -> List.of(write.change()))),
+                itemPaths::contains,
                 operator.run(),
                 api)
             .build());
   }
 
-  private void add(Phase phase, ListedWrite<?> write, Probe probe) {
+  private void addStep(Phase phase, ListedWrite<?> write, Probe probe) {
     steps.add(
         WriteStep.of(
             phase,
-            write.wanted().namespace(),
+            write.wantedWrite().namespace(),
             List.of(write.change()),
             Probe.withoutReadBack(probe)));
   }
 
-  private <T extends WantedWrite> List<ListedWrite<T>> all(Class<T> kind) {
+  private <T extends WantedWrite> List<ListedWrite<T>> writesOfType(Class<T> kind) {
     return writes.stream()
-        .filter(write -> kind.isInstance(write.wanted()))
-        .map(write -> new ListedWrite<>(kind.cast(write.wanted()), write.change()))
+        .filter(write -> kind.isInstance(write.wantedWrite()))
+        .map(write -> new ListedWrite<>(kind.cast(write.wantedWrite()), write.change()))
         .toList();
   }
 
-  private <T extends WantedWrite> Map<String, List<ListedWrite<T>>> grouped(
+  private <T extends WantedWrite> Map<String, List<ListedWrite<T>>> groupWritesOfType(
       Class<T> kind, Function<T, String> key) {
-    return all(kind).stream().collect(Collectors.groupingBy(write -> key.apply(write.wanted())));
+    return writesOfType(kind).stream()
+        .collect(Collectors.groupingBy(write -> key.apply(write.wantedWrite())));
   }
 }

@@ -27,66 +27,72 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * The verified outcome of an undo, found by repeating the merge on a snapshot taken after the
  * writes.
  *
- * @param merge the result of that merge: the writes that are still needed, and the changes that
- *     can't be reverted
+ * @param mergeResult the result of that merge: the writes that are still needed, and the changes
+ *     that can't be reverted
  * @param differencesSinceStart all differences between the snapshot from before the incident and
  *     the cluster after the undo, including work done after the incident
  */
-public record UndoVerdict(MergeResult merge, SnapshotDiff differencesSinceStart) {
+public record UndoVerdict(MergeResult mergeResult, SnapshotDiff differencesSinceStart) {
   /** Repeats the merge with a snapshot that was taken after the writes. */
   public static UndoVerdict of(
-      Incident incident, UndoSelection selection, CurrentCluster afterwards)
+      Incident incident, UndoSelection selection, CurrentCluster clusterAfterUndo)
       throws IOException, InterruptedException {
-    MergeResult merge = incident.merge(incident.readStates(afterwards), afterwards, selection);
-    return new UndoVerdict(merge, incident.changesUntil(afterwards.snapshot()));
+    MergeResult mergeResult =
+        incident.merge(incident.readStates(clusterAfterUndo), clusterAfterUndo, selection);
+    return new UndoVerdict(mergeResult, incident.diffAgainst(clusterAfterUndo.snapshot()));
   }
 
   /**
    * Returns the final result of the undo: what the writes reported, corrected by what the snapshot
    * taken after them shows.
    */
-  public RunResult resultOf(Plan plan, RunResult run) {
-    List<Skip> remaining = new ArrayList<>();
-    merge.unreverted().forEach(unrevertedChange -> remaining.add(unrevertedChange.asSkip()));
-    Set<FullPath> wanted =
-        merge.wantedWrites().stream().map(write -> write.item().path()).collect(Collectors.toSet());
+  public RunResult resultOf(Plan plan, RunResult reportedResult) {
+    List<Skip> remainingSkips = new ArrayList<>();
+    mergeResult
+        .unrevertedChanges()
+        .forEach(unrevertedChange -> remainingSkips.add(unrevertedChange.asSkip()));
+    Set<FullPath> stillWantedPaths =
+        mergeResult.wantedWrites().stream()
+            .map(write -> write.item().path())
+            .collect(Collectors.toSet());
     // Copy the plan's reasons for the writes that it refused. The repeated merge still wants those
     // writes, but doesn't know why they weren't made.
     plan.failures().stream()
-        .filter(
-            skip -> wanted.contains(skip.path()) || skip.category() == Skip.Category.NEEDS_REPAIR)
-        .forEach(remaining::add);
-    Set<FullPath> differing = failedPaths(remaining);
-    differing.addAll(wanted);
+        .filter(skip ->
+            stillWantedPaths.contains(skip.path()) || skip.category() == Skip.Category.NEEDS_REPAIR)
+        .forEach(remainingSkips::add);
+    Set<FullPath> differingPaths = failedPaths(remainingSkips);
+    differingPaths.addAll(stillWantedPaths);
     // Drop reported failures of items that now have the wanted state, because a request can take
     // effect although it returned an error.
     List<Skip> failures =
-        run.remaining().stream()
-            .filter(
-                skip -> skip.category() != Skip.Category.FAILED || differing.contains(skip.path()))
+        reportedResult.remaining().stream()
+            .filter(skip ->
+                skip.category() != Skip.Category.FAILED || differingPaths.contains(skip.path()))
             .toList();
     // Drop new conflicts on items that this run wrote only partly. The repeated merge mistakes such
     // an item for someone else's later edit. A refused check-and-set is already reported too.
-    Set<FullPath> explained =
+    Set<FullPath> explainedPaths =
         failedPaths(
             failures.stream()
                 .filter(skip ->
                     skip.hasReason(ItemProblem.PARTLY_WRITTEN)
                         || skip.hasReason(ItemProblem.WRITTEN_MEANWHILE))
                 .toList());
-    Set<Skip> planned = Set.copyOf(plan.skipped());
-    remaining.removeIf(skip ->
+    Set<Skip> plannedSkips = Set.copyOf(plan.skipped());
+    remainingSkips.removeIf(skip ->
         skip.category() == Skip.Category.CONFLICT
-            && explained.contains(skip.path())
-            && !planned.contains(skip));
-    remaining.addAll(failures);
-    wanted.removeAll(failedPaths(remaining));
-    wanted.forEach(path ->
-        remaining.add(new Skip(path, Skip.Category.FAILED, ItemProblem.STILL_DIFFERS.note())));
+            && explainedPaths.contains(skip.path())
+            && !plannedSkips.contains(skip));
+    remainingSkips.addAll(failures);
+    stillWantedPaths.removeAll(failedPaths(remainingSkips));
+    stillWantedPaths.forEach(path ->
+        remainingSkips.add(new Skip(path, Skip.Category.FAILED, ItemProblem.STILL_DIFFERS.note())));
     return RunResult.of(
         plan.changes().stream().map(PlannedChange::path).toList(),
-        remaining,
-        Stream.concat(noticesAboutKeptChanges().stream(), run.notices().stream()).toList());
+        remainingSkips,
+        Stream.concat(noticesAboutKeptChanges().stream(), reportedResult.notices().stream())
+            .toList());
   }
 
   private static Set<FullPath> failedPaths(List<Skip> skips) {
@@ -106,12 +112,13 @@ public record UndoVerdict(MergeResult merge, SnapshotDiff differencesSinceStart)
     notices.add(
         PlanNotice.ADDED_SINCE.noteAbout(pathsOf(change -> change.kind() == Change.Kind.ADDED)));
     notices.add(
-        PlanNotice.CREDENTIALS_CHANGED_SINCE.noteAbout(pathsOf(change -> change.hasCredentials())));
+        PlanNotice.CREDENTIALS_CHANGED_SINCE.noteAbout(
+            pathsOf(change -> change.changesCredentials())));
     notices.removeIf(notice -> notice.paths().isEmpty());
-    if (differencesSinceStart.newSecretIds() + differencesSinceStart.newTokens() > 0) {
+    if (differencesSinceStart.newSecretIdCount() + differencesSinceStart.newTokenCount() > 0) {
       notices.add(
           PlanNotice.ISSUED_SINCE.note(
-              differencesSinceStart.newSecretIds(), differencesSinceStart.newTokens()));
+              differencesSinceStart.newSecretIdCount(), differencesSinceStart.newTokenCount()));
     }
     return notices;
   }

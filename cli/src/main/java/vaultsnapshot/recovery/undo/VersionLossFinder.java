@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
-import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.api.KvVersionLimits;
@@ -50,7 +50,7 @@ final class VersionLossFinder {
    * The IDs of the KV configurations and secrets whose version limits aren't reverted, because
    * someone edited them again after the incident.
    */
-  private final Set<String> conflicts;
+  private final Set<String> conflictingIds;
 
   /** The settings of a KV engine or secret, before and after the incident. */
   private record Limits(JsonObject beforeIncident, JsonObject afterIncident) {
@@ -59,8 +59,8 @@ final class VersionLossFinder {
     }
 
     boolean differ() {
-      return !SecretState.FIELDS
-          .differingFields(KvVersionLimits.NAMES, beforeIncident, afterIncident)
+      return !SecretState.FIELD_RULES
+          .differingFields(KvVersionLimits.FIELD_NAMES, beforeIncident, afterIncident)
           .isEmpty();
     }
 
@@ -75,7 +75,7 @@ final class VersionLossFinder {
    * A range of a secret's versions that the incident's {@code max_versions} has removed, and that
    * the old value would have kept. It includes {@code start} and excludes {@code end}.
    */
-  private record Gap(ItemRef item, long start, long end) {}
+  private record RemovedRange(ItemRef item, long start, long end) {}
 
   /**
    * Creates a search for the affected versions.
@@ -97,34 +97,34 @@ final class VersionLossFinder {
     // Start one second early, because the snapshot's time is rounded to seconds.
     this.incidentStart = older.snapshot().takenAt().minusSeconds(1);
     this.now = fresh.snapshot().takenAt();
-    this.conflicts =
-        mainMerge.unreverted().stream()
+    this.conflictingIds =
+        mainMerge.unrevertedChanges().stream()
             .filter(unrevertedChange ->
                 unrevertedChange.reason() == MergeSkipReason.EDITED_LATER
                     && unrevertedChange.details().stream()
-                        .anyMatch(KvVersionLimits.NAMES::contains))
+                        .anyMatch(KvVersionLimits.FIELD_NAMES::contains))
             .map(unrevertedChange -> unrevertedChange.item().id())
             .collect(Collectors.toSet());
   }
 
   MergeResult find() throws IOException {
-    Map<String, Map<String, Limits>> secretLimitsByEngine = findChangedSecrets();
+    Map<String, Map<String, Limits>> secretLimitsByEngine = findChangedSecretLimits();
     List<MergeResult> found = new ArrayList<>();
     for (NamespacedMount old : older.all()) {
-      Optional<KvMount> storage =
+      Optional<KvMount> kvMount =
           KvMount.of(old.entry(), older.namespaceContaining(old)).filter(KvMount::isVersioned);
-      Optional<NamespacedMount> current = fresh.byUuid(old.uuid());
-      if (storage.isEmpty() || current.isEmpty()) {
+      Optional<NamespacedMount> currentMount = fresh.byUuid(old.uuid());
+      if (kvMount.isEmpty() || currentMount.isEmpty()) {
         continue;
       }
-      Optional<Limits> changedEngineLimits = findChangeOf(old, storage.get());
+      Optional<Limits> changedEngineLimits = findChangedEngineLimits(old, kvMount.get());
       Map<String, Limits> secretLimits = secretLimitsByEngine.getOrDefault(old.uuid(), Map.of());
       if (changedEngineLimits.isPresent() || !secretLimits.isEmpty()) {
         JsonObject currentSettings =
-            new KvSecrets(fresh.namespaceContaining(current.get()))
-                .engineSettings(current.get().entry());
+            new KvSecretReader(fresh.namespaceContaining(currentMount.get()))
+                .engineSettings(currentMount.get().entry());
         Limits engineLimits = changedEngineLimits.orElse(Limits.unchanged(currentSettings));
-        found.add(searchEngine(old, current.get(), storage.get(), engineLimits, secretLimits));
+        found.add(searchEngine(old, currentMount.get(), kvMount.get(), engineLimits, secretLimits));
       }
     }
     return MergeResult.join(found.stream());
@@ -134,7 +134,7 @@ final class VersionLossFinder {
    * Returns the per-secret version limits that the incident changed and the undo reverts, by mount
    * UUID and then by secret name.
    */
-  private Map<String, Map<String, Limits>> findChangedSecrets() {
+  private Map<String, Map<String, Limits>> findChangedSecretLimits() {
     Map<String, Map<String, Limits>> found = new HashMap<>();
     states
         .before
@@ -142,7 +142,7 @@ final class VersionLossFinder {
         .forEach((id, old) -> {
           FullPath path = older.byUuid(old.engineUuid()).orElseThrow().path().resolve(old.name());
           Optional.ofNullable(states.after.secrets().get(id))
-              .map(after -> new Limits(old.settings(), after.settings()))
+              .map(stateAfterIncident -> new Limits(old.settings(), stateAfterIncident.settings()))
               .filter(limits -> willBeReverted(limits, ItemRef.of(id, path)))
               .ifPresent(limits ->
                   found
@@ -152,7 +152,7 @@ final class VersionLossFinder {
     return found;
   }
 
-  private Optional<Limits> findChangeOf(NamespacedMount engine, KvMount mount) {
+  private Optional<Limits> findChangedEngineLimits(NamespacedMount engine, KvMount mount) {
     if (states.after.mount(engine.uuid()).isEmpty()) {
       return Optional.empty();
     }
@@ -168,7 +168,7 @@ final class VersionLossFinder {
   }
 
   private boolean willBeReverted(Limits limits, ItemRef item) {
-    return limits.differ() && selection.wants(item) && !conflicts.contains(item.id());
+    return limits.differ() && selection.wants(item) && !conflictingIds.contains(item.id());
   }
 
   /**
@@ -178,17 +178,17 @@ final class VersionLossFinder {
    */
   private MergeResult searchEngine(
       NamespacedMount old,
-      NamespacedMount current,
-      KvMount storage,
+      NamespacedMount currentMount,
+      KvMount kvMount,
       Limits engine,
       Map<String, Limits> secretLimits)
       throws IOException {
     List<WantedWrite> cancellations = new ArrayList<>();
-    Map<String, Gap> gaps = new HashMap<>();
+    Map<String, RemovedRange> removedRanges = new HashMap<>();
     fresh
         .snapshot()
         .scan(
-            List.of(storage.listingStoragePrefix()),
+            List.of(kvMount.listingStoragePrefix()),
             (key, content) -> {
               KvMetadata secret = KvMetadata.read(key, content.read());
               String name = secret.name();
@@ -197,17 +197,19 @@ final class VersionLossFinder {
               if (selection.isExcludedOrUnwritable(item)) {
                 return;
               }
-              Limits ofSecret =
+              Limits limitsOfSecret =
                   secretLimits.getOrDefault(name, Limits.unchanged(secret.settings()));
               Map<Long, Instant> deletions =
                   findDeletionsToCancel(
-                      item, secret, ofSecret, engineLimitsForExpiry(item, engine));
+                      item, secret, limitsOfSecret, engineLimitsForExpiry(item, engine));
               if (!deletions.isEmpty()) {
-                cancellations.add(new WantedWrite.CancelDeletions(item, current, name, deletions));
+                cancellations.add(
+                    new WantedWrite.CancelDeletions(item, currentMount, name, deletions));
               }
-              findGap(item, secret, ofSecret, engine).ifPresent(gap -> gaps.put(key, gap));
+              findRemovedRange(item, secret, limitsOfSecret, engine)
+                  .ifPresent(removedRange -> removedRanges.put(key, removedRange));
             });
-    return new MergeResult(cancellations, reportVersionsInOlderSnapshot(gaps));
+    return new MergeResult(cancellations, reportVersionsInOlderSnapshot(removedRanges));
   }
 
   /**
@@ -225,11 +227,11 @@ final class VersionLossFinder {
 
   /** Returns the deletion times that the incident's shorter lifetime has set, by version. */
   private Map<Long, Instant> findDeletionsToCancel(
-      ItemRef item, KvMetadata secret, Limits ofSecret, Limits engine) {
+      ItemRef item, KvMetadata secret, Limits limitsOfSecret, Limits engine) {
     Optional<Duration> oldLifetime =
-        KvVersionLimits.lifetime(ofSecret.beforeIncident(), engine.beforeIncident());
+        KvVersionLimits.lifetime(limitsOfSecret.beforeIncident(), engine.beforeIncident());
     Optional<Duration> shorterLifetime =
-        KvVersionLimits.lifetime(ofSecret.afterIncident(), engine.afterIncident())
+        KvVersionLimits.lifetime(limitsOfSecret.afterIncident(), engine.afterIncident())
             .filter(lifetime -> oldLifetime.isEmpty() || lifetime.compareTo(oldLifetime.get()) < 0);
     if (shorterLifetime.isEmpty()) {
       return Map.of();
@@ -239,32 +241,34 @@ final class VersionLossFinder {
     Instant writtenSince =
         oldLifetime.map(now::minus).filter(incidentStart::isBefore).orElse(incidentStart);
     return secret.findScheduledDeletions(
-        shorterLifetime.get(), notBeforeRunsWrite(item, writtenSince));
+        shorterLifetime.get(), laterOfTimeAndRunWrite(item, writtenSince));
   }
 
   /**
    * Returns the versions that a lowered {@code max_versions} has removed. For example, if the limit
    * went from 10 to 2, a secret at version 12 has lost the versions 3 to 10.
    */
-  private static Optional<Gap> findGap(
-      ItemRef item, KvMetadata secret, Limits ofSecret, Limits engine) {
-    long oldLimit = KvVersionLimits.maxVersions(ofSecret.beforeIncident(), engine.beforeIncident());
-    long newLimit = KvVersionLimits.maxVersions(ofSecret.afterIncident(), engine.afterIncident());
+  private static Optional<RemovedRange> findRemovedRange(
+      ItemRef item, KvMetadata secret, Limits limitsOfSecret, Limits engine) {
+    long oldLimit =
+        KvVersionLimits.maxVersions(limitsOfSecret.beforeIncident(), engine.beforeIncident());
+    long newLimit =
+        KvVersionLimits.maxVersions(limitsOfSecret.afterIncident(), engine.afterIncident());
     long oldestUnderOldLimit = Math.max(1, secret.currentVersion() - oldLimit + 1);
     if (newLimit < oldLimit && oldestUnderOldLimit < secret.oldestVersion()) {
-      return Optional.of(new Gap(item, oldestUnderOldLimit, secret.oldestVersion()));
+      return Optional.of(new RemovedRange(item, oldestUnderOldLimit, secret.oldestVersion()));
     }
     return Optional.empty();
   }
 
   private boolean hasValueToRevert(ItemRef item) {
     SecretState old = states.before.secrets().get(item.id());
-    SecretState after = states.after.secrets().get(item.id());
+    SecretState stateAfterIncident = states.after.secrets().get(item.id());
     return selection.wants(item)
         && old != null
-        && after != null
-        && old.hash().isPresent()
-        && !old.hash().equals(after.hash());
+        && stateAfterIncident != null
+        && old.valueHash().isPresent()
+        && !old.valueHash().equals(stateAfterIncident.valueHash());
   }
 
   /**
@@ -272,13 +276,13 @@ final class VersionLossFinder {
    * wrote this secret later. Then it returns the time of that write, so that the version which is
    * being reverted isn't undeleted.
    */
-  private Instant notBeforeRunsWrite(ItemRef item, Instant time) {
+  private Instant laterOfTimeAndRunWrite(ItemRef item, Instant time) {
     return Optional.ofNullable(states.after.secrets().get(item.id()))
-        .filter(written ->
+        .filter(writtenState ->
             states.mode.revertsEarlierRun()
                 && selection.wants(item)
-                && !written.writtenAt().isEmpty())
-        .map(written -> Instant.parse(written.writtenAt()))
+                && !writtenState.writtenAt().isEmpty())
+        .map(writtenState -> Instant.parse(writtenState.writtenAt()))
         .filter(time::isBefore)
         .orElse(time);
   }
@@ -286,29 +290,32 @@ final class VersionLossFinder {
   /**
    * Reports the removed versions that are still readable in the snapshot from before the incident.
    *
-   * @param gaps the ranges of removed versions, by the storage key of each secret's metadata
+   * @param removedRanges the ranges of removed versions, by the storage key of each secret's
+   *     metadata
    */
-  private List<UnrevertedChange> reportVersionsInOlderSnapshot(Map<String, Gap> gaps)
-      throws IOException {
-    List<UnrevertedChange> removed = new ArrayList<>();
+  private List<UnrevertedChange> reportVersionsInOlderSnapshot(
+      Map<String, RemovedRange> removedRanges) throws IOException {
+    List<UnrevertedChange> unrevertedChanges = new ArrayList<>();
     older
         .snapshot()
         .scan(
-            gaps.keySet(),
+            removedRanges.keySet(),
             (key, content) -> {
-              Gap gap = gaps.get(key);
-              if (gap != null) {
+              RemovedRange removedRange = removedRanges.get(key);
+              if (removedRange != null) {
                 List<String> versions =
                     KvMetadata.read(key, content.read()).undestroyedVersions().stream()
-                        .filter(number -> number >= gap.start() && number < gap.end())
+                        .filter(
+                            number -> number >= removedRange.start() && number < removedRange.end())
                         .map(String::valueOf)
                         .toList();
                 if (!versions.isEmpty()) {
-                  removed.add(
-                      new UnrevertedChange(gap.item(), MergeSkipReason.REMOVED_VERSIONS, versions));
+                  unrevertedChanges.add(
+                      new UnrevertedChange(
+                          removedRange.item(), MergeSkipReason.REMOVED_VERSIONS, versions));
                 }
               }
             });
-    return removed;
+    return unrevertedChanges;
   }
 }

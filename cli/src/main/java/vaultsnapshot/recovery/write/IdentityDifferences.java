@@ -25,27 +25,27 @@ import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
  */
 public final class IdentityDifferences {
   private final ThreeStates states;
-  private final StorageKeyParser oldNames;
-  private final StorageKeyParser currentNames;
+  private final StorageKeyParser oldKeyParser;
+  private final StorageKeyParser currentKeyParser;
 
   /**
    * Creates a describer for the writes that result from merging these states.
    *
-   * @param currentNames the record names of a fresh snapshot of the cluster, or {@code oldNames} if
-   *     the run took no such snapshot
+   * @param currentKeyParser the record names of a fresh snapshot of the cluster, or {@code
+   *     oldKeyParser} if the run took no such snapshot
    */
   public IdentityDifferences(
-      ThreeStates states, StorageKeyParser oldNames, StorageKeyParser currentNames) {
+      ThreeStates states, StorageKeyParser oldKeyParser, StorageKeyParser currentKeyParser) {
     this.states = states;
-    this.oldNames = oldNames;
-    this.currentNames = currentNames;
+    this.oldKeyParser = oldKeyParser;
+    this.currentKeyParser = currentKeyParser;
   }
 
   /**
    * Describes the write to one entity or group for the plan. If it is recreated, the description
    * includes its policies, memberships and aliases.
    */
-  public Difference of(WantedWrite.EntityOrGroup write) {
+  public Difference describe(WantedWrite.EntityOrGroup write) {
     if (write.wanted().isEmpty()) {
       return describeRemoval(write, write.current().orElseThrow());
     }
@@ -55,11 +55,11 @@ public final class IdentityDifferences {
     return describeUpdate(write, write.current().get());
   }
 
-  private Difference describeRemoval(WantedWrite.EntityOrGroup write, Identity removed) {
-    return Difference.of(State.LOSES_VALUE, List.of(removalOf(removed)))
-        .withRemarks(State.LOSES_VALUE, lostPolicies(removed, write))
+  private Difference describeRemoval(WantedWrite.EntityOrGroup write, Identity removedIdentity) {
+    return Difference.of(State.LOSES_VALUE, List.of(removalNote(removedIdentity)))
+        .withRemarks(State.LOSES_VALUE, lostPoliciesNotes(removedIdentity, write))
         .withMark(Difference.Mark.DELETES)
-        .withLiveValuesHashed(removed.id(), removed.settings());
+        .withLiveValuesHashed(removedIdentity.id(), removedIdentity.settings());
   }
 
   private Difference describeRecreation(WantedWrite.EntityOrGroup write, Identity wanted) {
@@ -78,8 +78,8 @@ public final class IdentityDifferences {
     // Record the current values of only the changed sensitive fields, so that a saved plan detects
     // later edits to them. Leave out the members: logins change the members of external groups at
     // any time, and the plan already shows every membership that is written.
-    JsonObject replaced = current.fields();
-    replaced
+    JsonObject replacedValues = current.comparedFields();
+    replacedValues
         .keySet()
         .retainAll(
             fields.stream()
@@ -90,39 +90,42 @@ public final class IdentityDifferences {
         .withRemarks(
             State.LOSES_VALUE,
             write.revertsMfaSecrets() ? List.of(SideEffect.REVERTS_MFA_SECRETS.note()) : List.of())
-        .withLiveValuesHashed(current.id(), replaced);
+        .withLiveValuesHashed(current.id(), replacedValues);
   }
 
   private List<FieldDiff> fieldDiffsOf(WantedWrite.EntityOrGroup write) {
-    return changesOf(write).stream().map(FieldDiffs::of).toList();
+    return fieldChangesOf(write).stream().map(FieldDiffs::of).toList();
   }
 
   /**
    * Returns notes that list the entities that join or leave an external group because a pause
    * changes the group's alias.
    */
-  public List<Note> ofAliasMembers(WantedWrite.EntityOrGroup write) {
+  public List<Note> aliasMemberNotes(WantedWrite.EntityOrGroup write) {
     if (!changesAliasOfExternalGroup(write)) {
       return List.of();
     }
-    IdentityStore now = states.now.identitiesIn(write.mount().storagePrefix());
-    Set<String> currentMembers = write.current().map(now::memberNames).orElse(Set.of());
-    Identity wanted = now.withCurrentMembers(write.wanted().orElseThrow());
-    Set<String> futureMembers = now.memberNames(wanted);
+    IdentityStore currentIdentities = states.now.identitiesIn(write.mount().storagePrefix());
+    Set<String> currentMembers =
+        write.current().map(currentIdentities::memberNames).orElse(Set.of());
+    Identity wanted = currentIdentities.withCurrentMembers(write.wanted().orElseThrow());
+    Set<String> futureMembers = currentIdentities.memberNames(wanted);
     Set<String> membersBeforeIncident =
         states
             .before
             .identitiesIn(write.mount().storagePrefix())
             .get(wanted.id())
-            .map(old -> now.commonMemberNames(wanted, old))
+            .map(old -> currentIdentities.commonMemberNames(wanted, old))
             .orElse(Set.of());
 
-    List<String> joining = except(futureMembers, currentMembers);
-    List<String> returning = joining.stream().filter(membersBeforeIncident::contains).toList();
+    List<String> joiningMembers = namesNotIn(futureMembers, currentMembers);
+    List<String> returningMembers =
+        joiningMembers.stream().filter(membersBeforeIncident::contains).toList();
     return Stream.of(
-            SideEffect.GAINS_ALIAS_MEMBERS.noteIfAny(except(joining, membersBeforeIncident)),
-            SideEffect.REGAINS_ALIAS_MEMBERS.noteIfAny(returning),
-            SideEffect.LOSES_ALIAS_MEMBERS.noteIfAny(except(currentMembers, futureMembers)))
+            SideEffect.GAINS_ALIAS_MEMBERS.noteListIfAny(
+                namesNotIn(joiningMembers, membersBeforeIncident)),
+            SideEffect.REGAINS_ALIAS_MEMBERS.noteListIfAny(returningMembers),
+            SideEffect.LOSES_ALIAS_MEMBERS.noteListIfAny(namesNotIn(currentMembers, futureMembers)))
         .flatMap(List::stream)
         .toList();
   }
@@ -138,60 +141,64 @@ public final class IdentityDifferences {
         || !write.current().get().loginKeys().equals(group.get().loginKeys());
   }
 
-  private static List<String> except(Collection<String> names, Set<String> others) {
+  private static List<String> namesNotIn(Collection<String> names, Set<String> others) {
     return names.stream().filter(name -> !others.contains(name)).toList();
   }
 
   /**
    * Compares a recreated entity or group with the one that it replaces, if there is one.
    *
-   * @param afterwards the entities and groups after all of the run's writes
+   * @param identitiesAfterRun the entities and groups after all of the run's writes
    */
-  public Optional<List<FieldDiff>> ofReplacement(
-      WantedWrite.EntityOrGroup write, IdentityStore afterwards) {
-    Optional<Identity> recreated = afterwards.get(write.item().id());
-    if (write.current().isPresent() || recreated.isEmpty()) {
+  public Optional<List<FieldDiff>> compareWithReplaced(
+      WantedWrite.EntityOrGroup write, IdentityStore identitiesAfterRun) {
+    Optional<Identity> recreatedIdentity = identitiesAfterRun.get(write.item().id());
+    if (write.current().isPresent() || recreatedIdentity.isEmpty()) {
       return Optional.empty();
     }
-    IdentityStore now = states.now.identitiesIn(write.mount().storagePrefix());
-    return now.namesakeOf(recreated.get())
-        .filter(current -> afterwards.get(current.id()).isEmpty())
+    IdentityStore currentIdentities = states.now.identitiesIn(write.mount().storagePrefix());
+    return currentIdentities
+        .findWithSameName(recreatedIdentity.get())
+        .filter(current -> identitiesAfterRun.get(current.id()).isEmpty())
         .map(current ->
-            new IdentityReplacement(now, afterwards)
-                .compare(current, recreated.get(), this::describeAlias));
+            new IdentityReplacement(currentIdentities, identitiesAfterRun)
+                .compare(current, recreatedIdentity.get(), this::describeAlias));
   }
 
-  private List<Note> lostPolicies(Identity removed, WantedWrite.EntityOrGroup write) {
-    List<String> kept =
+  private List<Note> lostPoliciesNotes(Identity removedIdentity, WantedWrite.EntityOrGroup write) {
+    List<String> keptPolicies =
         states
             .before
             .identitiesIn(write.mount().storagePrefix())
-            .namesakeOf(removed)
+            .findWithSameName(removedIdentity)
             .map(Identity::policies)
             .orElse(List.of());
-    return SideEffect.LOSES_POLICIES.noteIfAny(
-        removed.policies().stream().filter(policy -> !kept.contains(policy)).sorted().toList());
+    return SideEffect.LOSES_POLICIES.noteListIfAny(
+        removedIdentity.policies().stream()
+            .filter(policy -> !keptPolicies.contains(policy))
+            .sorted()
+            .toList());
   }
 
-  private static Note removalOf(Identity removed) {
-    if (!removed.isEntity()) {
+  private static Note removalNote(Identity removedIdentity) {
+    if (!removedIdentity.isEntity()) {
       return SideEffect.DELETES_GROUP.note();
     }
-    return Identity.hasGeneratedName(removed.name())
-        ? SideEffect.DELETES_LOGIN_ENTITY.note(removed.name())
+    return Identity.isGeneratedName(removedIdentity.name())
+        ? SideEffect.DELETES_LOGIN_ENTITY.note(removedIdentity.name())
         : SideEffect.DELETES_ENTITY.note();
   }
 
   /** Returns the fields that a write changes, with IDs replaced by readable names. */
-  public List<FieldChange> changesOf(WantedWrite.EntityOrGroup write) {
+  public List<FieldChange> fieldChangesOf(WantedWrite.EntityOrGroup write) {
     if (write.wanted().isEmpty()) {
       return List.of();
     }
     Identity wanted = write.wanted().get();
-    Identity current = write.current().orElseGet(() -> withoutPoliciesAndLinks(wanted));
+    Identity current = write.current().orElseGet(() -> baselineForRecreation(wanted));
     return wanted.compareWithLater(current).nonCredentialChanges().stream()
         .map(field ->
-            field.withIdsAsNames(
+            field.withIdsReplacedByNames(
                 field.name().equals("aliases") ? this::describeAlias : id -> nameOf(write, id)))
         .toList();
   }
@@ -200,16 +207,16 @@ public final class IdentityDifferences {
    * Returns the stand-in with which a recreated entity or group is compared, so that the plan lists
    * its policies, memberships and aliases, but not its name or metadata.
    */
-  private static Identity withoutPoliciesAndLinks(Identity identity) {
+  private static Identity baselineForRecreation(Identity identity) {
     JsonObject settings = identity.settings(); // This is a new object.
     settings.remove("policies");
-    return identity.withoutLinks().withSettings(settings, identity);
+    return identity.withoutAliasesAndMemberships().withSettings(settings, identity);
   }
 
   private String describeAlias(String alias) {
-    return oldNames
+    return oldKeyParser
         .describeAlias(alias)
-        .orElseGet(() -> currentNames.describeAliasOrAccessor(alias));
+        .orElseGet(() -> currentKeyParser.describeAliasOrAccessor(alias));
   }
 
   private String nameOf(WantedWrite.EntityOrGroup write, String id) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import vaultsnapshot.recovery.compare.Ids;
+import vaultsnapshot.recovery.compare.IdScanner;
 import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.pause.PauseContent;
@@ -30,7 +30,7 @@ public final class IdentityRecords {
    * The storage prefixes of the {@code identity/} mounts whose entities and groups are written
    * during the pause.
    */
-  private final Set<String> paused = new HashSet<>();
+  private final Set<String> prefixesWrittenInPause = new HashSet<>();
 
   /**
    * The entities' TOTP keys for login MFA in the snapshot being recovered from, by storage key.
@@ -47,20 +47,20 @@ public final class IdentityRecords {
    *     pauses for other items anyway
    */
   public IdentityRecords(
-      SnapshotMounts older, SnapshotMounts fresh, List<WantedWrite> all, boolean pausesAnyway)
+      SnapshotMounts older, SnapshotMounts fresh, List<WantedWrite> writes, boolean pausesAnyway)
       throws IOException {
     this.older = older;
 
-    Set<String> totpKeys = new HashSet<>();
-    for (WantedWrite write : all) {
+    Set<String> totpStorageKeys = new HashSet<>();
+    for (WantedWrite write : writes) {
       if (write instanceof WantedWrite.EntityOrGroup identity
           && (pausesAnyway || needsPause(identity))) {
-        paused.add(identity.mount().storagePrefix());
-        totpKeys.addAll(totpKeysOf(identity));
+        prefixesWrittenInPause.add(identity.mount().storagePrefix());
+        totpStorageKeys.addAll(totpStorageKeysOf(identity));
       }
     }
-    this.oldTotpKeys = older.snapshot().readAll(totpKeys);
-    this.currentTotpKeys = fresh.snapshot().readAll(totpKeys);
+    this.oldTotpKeys = older.snapshot().readRecords(totpStorageKeys);
+    this.currentTotpKeys = fresh.snapshot().readRecords(totpStorageKeys);
   }
 
   /**
@@ -71,28 +71,28 @@ public final class IdentityRecords {
     if (write.current().isEmpty() || write.wanted().isEmpty() || write.revertsMfaSecrets()) {
       return true;
     }
-    List<Alias> current = write.current().get().aliases();
+    List<Alias> currentAliases = write.current().get().aliases();
     return !write.wanted().get().aliases().stream()
-        .allMatch(alias -> current.stream().anyMatch(alias::isSame));
+        .allMatch(alias -> currentAliases.stream().anyMatch(alias::isSame));
   }
 
   /**
    * Returns what the pause must write for this entity or group, or empty content if it is written
    * through the API.
    */
-  public PauseContent inPause(WantedWrite.EntityOrGroup write) {
-    if (!paused.contains(write.mount().storagePrefix())) {
+  public PauseContent pauseContentOf(WantedWrite.EntityOrGroup write) {
+    if (!prefixesWrittenInPause.contains(write.mount().storagePrefix())) {
       return PauseContent.NOTHING;
     }
     String path = write.item().path().text();
-    String system = older.systemMount(write.namespace()).uuid();
-    List<RecordChange> keys =
-        totpKeysOf(write).stream()
+    String systemMountUuid = older.systemMount(write.namespace()).uuid();
+    List<RecordChange> totpKeyChanges =
+        totpStorageKeysOf(write).stream()
             .filter(oldTotpKeys::containsKey)
             .map(key ->
                 new RecordChange(
                     path,
-                    system,
+                    systemMountUuid,
                     key,
                     Optional.ofNullable(currentTotpKeys.get(key)),
                     Optional.ofNullable(oldTotpKeys.get(key))))
@@ -105,18 +105,18 @@ public final class IdentityRecords {
             "",
             Optional.empty(),
             false,
-            keys,
+            totpKeyChanges,
             List.of(write.asChange(path))),
         List.of());
   }
 
-  private List<String> totpKeysOf(WantedWrite.EntityOrGroup write) {
+  private List<String> totpStorageKeysOf(WantedWrite.EntityOrGroup write) {
     if (!write.revertsMfaSecrets()) {
       return List.of();
     }
     String prefix = older.storagePrefixOf(older.systemMount(write.namespace()));
     return write.wanted().stream()
-        .flatMap(entity -> entity.mfaMethods().stream())
+        .flatMap(entity -> entity.mfaMethodIds().stream())
         .map(method -> "%smfa/totpkeys/%s/%s".formatted(prefix, method, write.item().id()))
         .toList();
   }
@@ -125,17 +125,20 @@ public final class IdentityRecords {
    * Returns the entity and group IDs, and the references to IDs, that these writes together add and
    * remove.
    */
-  public static ReferenceChange referencesOf(List<WantedWrite.EntityOrGroup> writes) {
-    List<Identity> now = writes.stream().flatMap(write -> write.current().stream()).toList();
-    List<Identity> afterwards = writes.stream().flatMap(write -> write.wanted().stream()).toList();
-    return ReferenceChange.between(namedBy(now), namedBy(afterwards))
-        .withItemIds(idsOf(now), idsOf(afterwards))
-        .withReplacedItems(idsOf(now));
+  public static ReferenceChange referenceChangeOf(List<WantedWrite.EntityOrGroup> writes) {
+    List<Identity> currentIdentities =
+        writes.stream().flatMap(write -> write.current().stream()).toList();
+    List<Identity> wantedIdentities =
+        writes.stream().flatMap(write -> write.wanted().stream()).toList();
+    return ReferenceChange.between(
+            idsReferencedBy(currentIdentities), idsReferencedBy(wantedIdentities))
+        .withItemIds(idsOf(currentIdentities), idsOf(wantedIdentities))
+        .withReplacedItems(idsOf(currentIdentities));
   }
 
-  private static Set<String> namedBy(List<Identity> identities) {
+  private static Set<String> idsReferencedBy(List<Identity> identities) {
     return identities.stream()
-        .flatMap(each -> Ids.referencedBy(each.toDetachedPart()).stream())
+        .flatMap(each -> IdScanner.referencedBy(each.toPartWithoutStorageKey()).stream())
         .collect(Collectors.toSet());
   }
 

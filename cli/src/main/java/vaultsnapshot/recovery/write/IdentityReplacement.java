@@ -15,62 +15,69 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 /**
  * Compares a recovered entity or group with the one of the same name that it replaces.
  *
- * @param now the cluster's entities and groups before the run
- * @param afterwards the same after all of the run's writes
+ * @param currentIdentities the cluster's entities and groups before the run
+ * @param identitiesAfterRun the same after all of the run's writes
  */
-record IdentityReplacement(IdentityStore now, IdentityStore afterwards) {
+record IdentityReplacement(IdentityStore currentIdentities, IdentityStore identitiesAfterRun) {
   /** These fields hold IDs, which differ even if the members and groups have the same names. */
   private static final Set<String> ID_FIELDS =
-      Set.of("members", "parent_groups", Identity.ALIAS_IDS);
+      Set.of("members", "parent_groups", Identity.ALIAS_IDS_FIELD);
 
   /**
    * Returns what the replacement takes away and what it adds.
    *
-   * @param showAlias turns an alias into a text with its auth method's path
+   * @param describeAlias turns an alias into a text with its auth method's path
    */
-  List<FieldDiff> compare(Identity current, Identity original, UnaryOperator<String> showAlias) {
+  List<FieldDiff> compare(
+      Identity current, Identity original, UnaryOperator<String> describeAlias) {
     List<FieldDiff> fields = new ArrayList<>();
-    for (FieldChange field : original.compareWithLater(current).fields()) {
+    for (FieldChange field : original.compareWithLater(current).fieldChanges()) {
       if (field.name().equals("aliases")) {
-        FieldChange named = field.withIdsAsNames(showAlias);
-        fields.add(new FieldDiff.Elements(field.name(), named.removed(), named.added()));
+        FieldChange changeWithNames = field.withIdsReplacedByNames(describeAlias);
+        fields.add(
+            new FieldDiff.Elements(
+                field.name(), changeWithNames.removed(), changeWithNames.added()));
       } else if (!ID_FIELDS.contains(field.name())) {
         fields.add(FieldDiffs.of(field));
       }
     }
 
-    addLinks(fields, "members", current.storedMembers(), original.storedMembers());
-    addLinks(fields, "parent_groups", current.parents(), original.parents());
-    addLinks(
+    addMembershipDiff(fields, "members", current.storedMemberIds(), original.storedMemberIds());
+    addMembershipDiff(fields, "parent_groups", current.parentIds(), original.parentIds());
+    addMembershipDiff(
         fields,
         original.isEntity() ? "groups" : "subgroups",
-        idsOf(now.groupsReferencing(current)),
-        idsOf(afterwards.groupsReferencing(original)));
+        idsOf(currentIdentities.groupsReferencing(current)),
+        idsOf(identitiesAfterRun.groupsReferencing(original)));
     return fields;
   }
 
-  private void addLinks(
-      List<FieldDiff> fields, String name, List<String> before, List<String> after) {
-    Set<String> gained = new HashSet<>(after);
-    List<String> lost = new ArrayList<>();
-    for (String id : before) {
-      if (!gained.remove(idAfterwards(id))) {
-        lost.add(id);
+  private void addMembershipDiff(
+      List<FieldDiff> fields, String name, List<String> idsBefore, List<String> idsAfter) {
+    Set<String> gainedIds = new HashSet<>(idsAfter);
+    List<String> lostIds = new ArrayList<>();
+    for (String id : idsBefore) {
+      if (!gainedIds.remove(idAfterRun(id))) {
+        lostIds.add(id);
       }
     }
-    List<String> removed = namesIn(now, lost);
-    List<String> added = namesIn(afterwards, gained);
-    if (!removed.isEmpty() || !added.isEmpty()) {
-      fields.add(new FieldDiff.Elements(name, removed, added));
+    List<String> removedNames = namesIn(currentIdentities, lostIds);
+    List<String> addedNames = namesIn(identitiesAfterRun, gainedIds);
+    if (!removedNames.isEmpty() || !addedNames.isEmpty()) {
+      fields.add(new FieldDiff.Elements(name, removedNames, addedNames));
     }
   }
 
   /** The run can replace a member too. Its original then takes over the membership. */
-  private String idAfterwards(String id) {
-    if (afterwards.get(id).isPresent()) {
+  private String idAfterRun(String id) {
+    if (identitiesAfterRun.get(id).isPresent()) {
       return id;
     }
-    return now.get(id).flatMap(afterwards::namesakeOf).map(Identity::id).orElse(id);
+    return currentIdentities
+        .get(id)
+        .flatMap(identitiesAfterRun::findWithSameName)
+        .map(Identity::id)
+        .orElse(id);
   }
 
   private static List<String> idsOf(List<Identity> identities) {

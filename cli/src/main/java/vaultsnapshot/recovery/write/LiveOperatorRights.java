@@ -44,77 +44,81 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
   /**
    * An API path that a planned change uses.
    *
-   * @param writes the capabilities that allow the write, of which the token needs any one. Empty if
-   *     the change only reads this path
+   * @param writeCapabilities the capabilities that allow the write, of which the token needs any
+   *     one. Empty if the change only reads this path
    */
-  private record Endpoint(String path, Set<String> writes) {}
+  private record Endpoint(String path, Set<String> writeCapabilities) {}
 
   @Override
-  public PolicySources sources() throws IOException, InterruptedException {
-    return OperatorAccess.read(api).readSources(api);
+  public PolicySources readPolicySources() throws IOException, InterruptedException {
+    return OperatorAccess.read(api).readPolicySources(api);
   }
 
   @Override
-  public List<WriteStep> markDenied(List<WriteStep> steps)
+  public List<WriteStep> markDeniedSteps(List<WriteStep> steps)
       throws IOException, InterruptedException {
     List<PlannedChange> changes = steps.stream().flatMap(step -> step.changes().stream()).toList();
-    Map<String, List<String>> held =
+    Map<String, List<String>> capabilitiesByPath =
         readCapabilities(
             changes.stream().flatMap(this::endpointsOf).map(Endpoint::path).distinct().toList());
-    List<FullPath> moving = movingMounts(steps);
-    Set<FullPath> waitingMounts = new HashSet<>();
-    Set<FullPath> waitingItems = new HashSet<>();
+    List<FullPath> movedPaths = movedMountPaths(steps);
+    Set<FullPath> deferredMounts = new HashSet<>();
+    Set<FullPath> deferredItems = new HashSet<>();
     boolean isMountStepDenied = false;
-    List<WriteStep> marked = new ArrayList<>();
+    List<WriteStep> markedSteps = new ArrayList<>();
     for (WriteStep step : steps) {
-      Predicate<PlannedChange> lacksRight =
-          change -> endpointsOf(change).anyMatch(each -> isDenied(each, step.phase(), held));
+      Predicate<PlannedChange> lacksCapability =
+          change ->
+              endpointsOf(change)
+                  .anyMatch(endpoint -> isDenied(endpoint, step.phase(), capabilitiesByPath));
       if (step.phase() != Phase.DATA) {
-        marked.add(step.changes().stream().anyMatch(lacksRight) ? step.markedAsDenied() : step);
+        markedSteps.add(
+            step.changes().stream().anyMatch(lacksCapability) ? step.markedAsDenied() : step);
         continue;
       }
-      FullPath first = step.changes().getFirst().path();
-      FullPath mount = mountOf(first);
-      Map<Boolean, List<PlannedChange>> byWaiting =
+      FullPath firstPath = step.changes().getFirst().path();
+      FullPath mount = mountPathOf(firstPath);
+      Map<Boolean, List<PlannedChange>> changesByIsDeferred =
           step.changes().stream()
               .collect(
                   Collectors.partitioningBy(
-                      lacksRight.or(change -> waitingItems.contains(change.path()))));
-      List<PlannedChange> allowed = byWaiting.getOrDefault(false, List.of());
-      List<PlannedChange> denied = byWaiting.getOrDefault(true, List.of());
-      List<FullPath> deniedPaths = denied.stream().map(PlannedChange::path).toList();
-      if (moving.stream().anyMatch(path -> path.contains(mount))) {
+                      lacksCapability.or(change -> deferredItems.contains(change.path()))));
+      List<PlannedChange> allowedChanges = changesByIsDeferred.getOrDefault(false, List.of());
+      List<PlannedChange> deniedChanges = changesByIsDeferred.getOrDefault(true, List.of());
+      List<FullPath> deniedPaths = deniedChanges.stream().map(PlannedChange::path).toList();
+      if (movedPaths.stream().anyMatch(path -> path.contains(mount))) {
         // Never defer the steps in a mount that is being moved, because they use the path that the
         // mount has before the move.
-        marked.add(step);
-      } else if (waitingMounts.contains(mount) || !step.separablePaths().containsAll(deniedPaths)) {
+        markedSteps.add(step);
+      } else if (deferredMounts.contains(mount)
+          || !step.separablePaths().containsAll(deniedPaths)) {
         // Defer the whole step, and all later steps in the same mount, because they may depend on
         // it.
-        waitingMounts.add(mount);
-        isMountStepDenied |= first.isPrefix();
-        marked.add(step.markedAsDenied());
+        deferredMounts.add(mount);
+        isMountStepDenied |= firstPath.isPrefix();
+        markedSteps.add(step.markedAsDenied());
       } else {
         // Split the step and defer only its denied writes. Reverting the operator's policies may
         // grant the denied writes, but take away the ones that are allowed now.
-        waitingItems.addAll(deniedPaths);
-        if (!allowed.isEmpty()) {
-          marked.add(step.limitedTo(allowed));
+        deferredItems.addAll(deniedPaths);
+        if (!allowedChanges.isEmpty()) {
+          markedSteps.add(step.withOnlyChanges(allowedChanges));
         }
-        if (!denied.isEmpty()) {
-          marked.add(step.limitedTo(denied).markedAsDenied());
+        if (!deniedChanges.isEmpty()) {
+          markedSteps.add(step.withOnlyChanges(deniedChanges).markedAsDenied());
         }
       }
     }
     if (isMountStepDenied) {
       // The step for a mount itself was deferred, so also defer the steps under sys/: Vault rejects
       // a quota for a mount that isn't enabled yet.
-      marked.replaceAll(step -> step.phase() == Phase.SYSTEM ? step.markedAsDenied() : step);
+      markedSteps.replaceAll(step -> step.phase() == Phase.SYSTEM ? step.markedAsDenied() : step);
     }
-    return marked;
+    return markedSteps;
   }
 
   /** Returns the current path and the target path of each mount that the plan moves. */
-  private static List<FullPath> movingMounts(List<WriteStep> steps) {
+  private static List<FullPath> movedMountPaths(List<WriteStep> steps) {
     List<FullPath> paths = new ArrayList<>();
     for (WriteStep step : steps) {
       if (step.phase() == Phase.MOVES) {
@@ -126,7 +130,7 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
     return paths;
   }
 
-  private FullPath mountOf(FullPath item) {
+  private FullPath mountPathOf(FullPath item) {
     return older.all().stream()
         .filter(mount -> mount.tuningPath().equals(item))
         .findFirst()
@@ -135,14 +139,15 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
         .orElse(item);
   }
 
-  private static boolean isDenied(Endpoint endpoint, Phase phase, Map<String, List<String>> held) {
-    List<String> capabilities = held.getOrDefault(endpoint.path(), List.of());
+  private static boolean isDenied(
+      Endpoint endpoint, Phase phase, Map<String, List<String>> capabilitiesByPath) {
+    List<String> capabilities = capabilitiesByPath.getOrDefault(endpoint.path(), List.of());
     if (capabilities.isEmpty()) {
       return false;
     }
-    boolean writes = phase != Phase.CHECK && !endpoint.writes().isEmpty();
+    boolean writes = phase != Phase.CHECK && !endpoint.writeCapabilities().isEmpty();
     return !capabilities.contains("read")
-        || (writes && Collections.disjoint(capabilities, endpoint.writes()));
+        || (writes && Collections.disjoint(capabilities, endpoint.writeCapabilities()));
   }
 
   private Stream<Endpoint> endpointsOf(PlannedChange change) {
@@ -153,20 +158,20 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
         change.action() == PlannedChange.Action.CREATE
             ? Set.of("create", "update")
             : Set.of("update");
-    Optional<NamespacedMount> owner = older.findMountOf(path);
-    if (owner.isEmpty() || change.needsPause()) {
+    Optional<NamespacedMount> containingMount = older.findMountOf(path);
+    if (containingMount.isEmpty() || change.needsPause()) {
       return Stream.of();
     }
-    NamespacedMount mount = owner.get();
+    NamespacedMount mount = containingMount.get();
     String mountPath = mount.pathText();
     String name = path.substring(mountPath.length());
     if (name.isEmpty()) {
-      String tuning = mount.tuningPath().text();
+      String tuningPath = mount.tuningPath().text();
       return Stream.of(
           new Endpoint(
               change.action() == PlannedChange.Action.CREATE
-                  ? tuning.replaceFirst("/tune$", "")
-                  : tuning,
+                  ? tuningPath.replaceFirst("/tune$", "")
+                  : tuningPath,
               writes));
     }
     if (mount.entry().path().equals("identity/")) {
@@ -193,20 +198,20 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
   private Map<String, List<String>> readCapabilities(List<String> paths)
       throws IOException, InterruptedException {
     String namespace = api.lookUpToken().namespace();
-    Map<String, List<String>> held = new HashMap<>();
+    Map<String, List<String>> capabilitiesByPath = new HashMap<>();
     for (int start = 0; start < paths.size(); start += PATHS_PER_REQUEST) {
       List<String> batch = paths.subList(start, Math.min(paths.size(), start + PATHS_PER_REQUEST));
-      List<String> relative =
+      List<String> relativePaths =
           batch.stream().map(path -> new FullPath(path).relativeTo(namespace)).toList();
       JsonObject response =
           Task.runOrEmptyOnPermanentFailure(() ->
                   api.inNamespace(namespace)
-                      .write("sys/capabilities-self", Json.of("paths", relative)))
+                      .write("sys/capabilities-self", Json.of("paths", relativePaths)))
               .orElse(Json.of());
       for (int i = 0; i < batch.size(); i++) {
-        held.put(batch.get(i), Json.texts(response, relative.get(i)));
+        capabilitiesByPath.put(batch.get(i), Json.texts(response, relativePaths.get(i)));
       }
     }
-    return held;
+    return capabilitiesByPath;
   }
 }

@@ -28,11 +28,11 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * One item of a mount in a snapshot. It is used to recover a deleted mount without the items that
  * the user didn't select.
  *
- * @param keys the storage keys of all the item's records
+ * @param storageKeys the storage keys of all the item's records
  * @param belongsToWholeMount whether the item belongs to the mount as a whole, like its
  *     configuration or its CA, so that the other items need it
  */
-public record MountItem(ItemRef item, Set<String> keys, boolean belongsToWholeMount) {
+public record MountItem(ItemRef item, Set<String> storageKeys, boolean belongsToWholeMount) {
   /**
    * Lists the items that can be omitted when a mount is recovered. Salts and certificate
    * revocations aren't listed, because they are always recovered.
@@ -40,9 +40,9 @@ public record MountItem(ItemRef item, Set<String> keys, boolean belongsToWholeMo
   public static List<MountItem> allOf(SnapshotMounts snapshot, NamespacedMount mount)
       throws IOException {
     StorageKeyParser keyParser = new StorageKeyParser(snapshot.snapshot());
-    Optional<KvMount> kv = KvMount.of(mount.entry(), snapshot.namespaceContaining(mount));
-    if (kv.isPresent()) {
-      return secretsOf(snapshot.snapshot(), keyParser, kv.get());
+    Optional<KvMount> kvMount = KvMount.of(mount.entry(), snapshot.namespaceContaining(mount));
+    if (kvMount.isPresent()) {
+      return secretsOf(snapshot.snapshot(), keyParser, kvMount.get());
     }
     return StoredItem.find(
             snapshot.snapshot(),
@@ -68,18 +68,19 @@ public record MountItem(ItemRef item, Set<String> keys, boolean belongsToWholeMo
    * Describes the recovery of a whole mount for the plan. For an auth method, the description lists
    * the users and roles that can log in again.
    */
-  public static Difference describeMount(
-      SnapshotMounts snapshot, NamespacedMount mount, List<MountItem> leftOut) throws IOException {
+  public static Difference describeMountRecovery(
+      SnapshotMounts snapshot, NamespacedMount mount, List<MountItem> leftOutItems)
+      throws IOException {
     List<Note> notes = new ArrayList<>(List.of(SideEffect.WHOLE_MOUNT.note(mount.entry().type())));
-    if (!leftOut.isEmpty()) {
-      notes.add(SideEffect.WITHOUT_ITEMS.note(leftOut.size()));
+    if (!leftOutItems.isEmpty()) {
+      notes.add(SideEffect.WITHOUT_ITEMS.note(leftOutItems.size()));
     }
     if (mount.entry().isAuthMethod()) {
-      Set<MountItem> excluded = Set.copyOf(leftOut);
+      Set<MountItem> leftOutSet = Set.copyOf(leftOutItems);
       notes.addAll(
-          SideEffect.WITH_ITEMS.noteIfAny(
+          SideEffect.WITH_ITEMS.noteListIfAny(
               allOf(snapshot, mount).stream()
-                  .filter(each -> !each.belongsToWholeMount() && !excluded.contains(each))
+                  .filter(each -> !each.belongsToWholeMount() && !leftOutSet.contains(each))
                   .map(each -> each.item().path().text().substring(mount.pathText().length()))
                   .toList()));
     }
@@ -90,7 +91,7 @@ public record MountItem(ItemRef item, Set<String> keys, boolean belongsToWholeMo
       OpenSnapshot snapshot, StorageKeyParser keyParser, KvMount mount) throws IOException {
     String saltKey = mount.dataStoragePrefix() + "salt";
     String salt =
-        new String(snapshot.readAll(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]), UTF_8);
+        new String(snapshot.readRecords(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]), UTF_8);
     Instant takenAt = snapshot.takenAt();
     List<MountItem> secrets = new ArrayList<>();
     snapshot.scan(
@@ -98,14 +99,14 @@ public record MountItem(ItemRef item, Set<String> keys, boolean belongsToWholeMo
         (key, content) -> {
           ItemPart part =
               RecordReader.read(keyParser.parse(key), content.read(), takenAt).getFirst();
-          Set<String> keys = new HashSet<>(List.of(key));
+          Set<String> storageKeys = new HashSet<>(List.of(key));
           if (part.type().form() == RecordType.Form.KV_METADATA) {
-            keys.addAll(part.versionKeys(salt));
+            storageKeys.addAll(part.versionKeys(salt));
           }
           secrets.add(
               new MountItem(
                   ItemRef.of(part.id(), new FullPath(part.path())),
-                  keys,
+                  storageKeys,
                   part.type().form().hasDefaults()));
         });
     return secrets;

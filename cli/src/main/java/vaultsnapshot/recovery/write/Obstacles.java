@@ -46,58 +46,61 @@ public final class Obstacles {
       SnapshotMounts older,
       CurrentCluster cluster,
       PauseContent pause,
-      OperatorTokenCheck token,
+      OperatorTokenCheck tokenCheck,
       Predicate<String> isReplaced)
       throws IOException, InterruptedException {
     List<Skip> obstacles = new ArrayList<>();
-    BiConsumer<FullPath, Note> add =
+    BiConsumer<FullPath, Note> addObstacle =
         (path, reason) -> obstacles.add(new Skip(path, Skip.Category.BLOCKER, reason));
     for (NamespacedMount mount : pause.mounts()) {
       // Report conflicts with existing mounts now. Otherwise, the same errors would only occur when
       // the pause merges the snapshots.
-      atPathOf(mount, older, cluster.mounts(), pause)
-          .forEach(reason -> add.accept(mount.path(), reason));
+      findPathConflicts(mount, older, cluster.mounts(), pause)
+          .forEach(reason -> addObstacle.accept(mount.path(), reason));
       RestoredMount.findMissingPlugin(cluster.target().plugins(), mount.entry())
-          .ifPresent(reason -> add.accept(mount.path(), reason));
+          .ifPresent(reason -> addObstacle.accept(mount.path(), reason));
     }
     new LibraryAccounts(pause, cluster.mounts())
         .conflicts()
         .forEach((library, other) ->
-            add.accept(new FullPath(library), ItemProblem.LIBRARY_ACCOUNT_TAKEN.noteAbout(other)));
-    (pause.isEmpty() ? token.findRevocation() : findDanger(cluster, pause, token, isReplaced))
-        .forEach(reason -> add.accept(WritePlan.OPERATOR_TOKEN_PATH, reason));
+            addObstacle.accept(
+                new FullPath(library), ItemProblem.LIBRARY_ACCOUNT_TAKEN.noteAbout(other)));
+    (pause.isEmpty()
+            ? tokenCheck.findRevocationRisks()
+            : findPauseRisks(cluster, pause, tokenCheck, isReplaced))
+        .forEach(reason -> addObstacle.accept(WritePlan.OPERATOR_TOKEN_PATH, reason));
     return obstacles;
   }
 
   /** Returns why a mount can't return to its path, and whose logins making room would affect. */
-  public static List<Note> atPathOf(
+  public static List<Note> findPathConflicts(
       NamespacedMount mount, SnapshotMounts older, SnapshotMounts current, PauseContent pause)
       throws IOException {
     List<Note> reasons = new ArrayList<>();
-    MountConflicts.find(current, mount, pause.movedAside().keySet())
-        .obstacles()
+    MountConflicts.find(current, mount, pause.movedAsidePaths().keySet())
+        .blockerMessages()
         .forEach(error -> reasons.add(ItemProblem.ERROR.note(error)));
     if (reasons.isEmpty() || !mount.entry().isAuthMethod()) {
       return reasons;
     }
-    List<FullPath> displaced = new ArrayList<>();
+    List<FullPath> displacedLogins = new ArrayList<>();
     for (NamespacedMount other : current.all()) {
       if (other.path().overlaps(mount.path())) {
-        displaced.addAll(loginsOf(current, other));
+        displacedLogins.addAll(userAndRolePaths(current, other));
       }
     }
-    if (!displaced.isEmpty()) {
+    if (!displacedLogins.isEmpty()) {
       // A long list is shortened, so start with the logins that the recovered mount won't have.
-      Set<FullPath> returning = Set.copyOf(loginsOf(older, mount));
-      displaced.sort(Comparator.comparing(returning::contains));
-      reasons.addFirst(ItemProblem.DISPLACES_LOGINS.noteAbout(displaced));
+      Set<FullPath> recoveredLogins = Set.copyOf(userAndRolePaths(older, mount));
+      displacedLogins.sort(Comparator.comparing(recoveredLogins::contains));
+      reasons.addFirst(ItemProblem.DISPLACES_LOGINS.noteAbout(displacedLogins));
     }
     return reasons;
   }
 
-  private static List<FullPath> loginsOf(SnapshotMounts snapshot, NamespacedMount method)
-      throws IOException {
-    return MountItem.allOf(snapshot, method).stream()
+  private static List<FullPath> userAndRolePaths(
+      SnapshotMounts snapshot, NamespacedMount authMethod) throws IOException {
+    return MountItem.allOf(snapshot, authMethod).stream()
         .filter(each -> !each.belongsToWholeMount())
         .map(each -> each.item().path())
         .sorted()
@@ -108,26 +111,27 @@ public final class Obstacles {
    * Returns a blocking problem if one of these API writes would disable the entity of the
    * operator's own token. Unlike {@code find}, this needs no fresh snapshot of the cluster.
    */
-  public static List<Skip> findOperatorEntityDisabled(
+  public static List<Skip> findOperatorEntityBlockers(
       List<WantedWrite.EntityOrGroup> writes, OperatorAccess operator) {
-    return OperatorTokenCheck.findDisabling(operator, writes).stream()
+    return OperatorTokenCheck.findDisabledEntityRisks(operator, writes).stream()
         .map(reason -> new Skip(WritePlan.OPERATOR_TOKEN_PATH, Skip.Category.BLOCKER, reason))
         .toList();
   }
 
-  private static List<Note> findDanger(
+  private static List<Note> findPauseRisks(
       CurrentCluster cluster,
       PauseContent pause,
-      OperatorTokenCheck token,
+      OperatorTokenCheck tokenCheck,
       Predicate<String> isReplaced)
       throws IOException, InterruptedException {
     try {
       new PermissionCheck(cluster.session(), RequiredCapabilities.PAUSE, pause::mountPaths)
-          .run(() -> ClientPause.requireCapableToken(cluster.session(), cluster.rateLimits()));
-    } catch (ExplainedException unfit) {
-      return List.of(ItemProblem.ERROR.note(Failures.message(unfit)));
+          .runExplainingDenial(
+              () -> ClientPause.requireCapableToken(cluster.session(), cluster.rateLimits()));
+    } catch (ExplainedException failure) {
+      return List.of(ItemProblem.ERROR.note(Failures.message(failure)));
     }
-    return token.findPauseRisks(
+    return tokenCheck.findPauseRisks(
         policy -> isReplaced.test(policy.pathIn("").text()), pause.policies());
   }
 }

@@ -38,31 +38,33 @@ import vaultsnapshot.vault.DataApi;
 public final class OperatorTokenCheck {
 
   private final TokenStatus token;
-  private final SnapshotMounts current;
-  private final RateLimits limits;
-  private final boolean openBao;
-  private final List<IdentityChange> changes;
+  private final SnapshotMounts currentMounts;
+  private final RateLimits rateLimits;
+  private final boolean isOpenBao;
+  private final List<IdentityChange> identityChanges;
   private final Predicate<NamespacedMount> losesTokens;
 
   /**
    * Looks up the CLI's own token in the running cluster.
    *
-   * @param changes all changes that the run makes to entities and groups
+   * @param identityChanges all changes that the run makes to entities and groups
    * @param losesTokens tests whether the run moves or replaces an auth method of the running
    *     cluster, which invalidates the tokens that it issued
    */
   public OperatorTokenCheck(
-      CurrentCluster cluster, List<IdentityChange> changes, Predicate<NamespacedMount> losesTokens)
+      CurrentCluster cluster,
+      List<IdentityChange> identityChanges,
+      Predicate<NamespacedMount> losesTokens)
       throws IOException, InterruptedException {
     this.token =
         DataApi.of(cluster.session(), "")
             .read("auth/token/lookup-self")
-            .map(TokenStatus::read)
+            .map(TokenStatus::fromJson)
             .orElse(TokenStatus.UNKNOWN);
-    this.current = cluster.mounts();
-    this.limits = cluster.rateLimits();
-    this.openBao = DataApi.of(cluster.session(), "").isOpenBao();
-    this.changes = changes;
+    this.currentMounts = cluster.mounts();
+    this.rateLimits = cluster.rateLimits();
+    this.isOpenBao = DataApi.of(cluster.session(), "").isOpenBao();
+    this.identityChanges = identityChanges;
     this.losesTokens = losesTokens;
   }
 
@@ -70,8 +72,8 @@ public final class OperatorTokenCheck {
    * Returns the reasons why the token would stop working in the middle of the run, or an empty list
    * if it stays valid.
    */
-  List<Note> findRevocation() throws IOException {
-    return withOtherTokenAdvice(revocations());
+  List<Note> findRevocationRisks() throws IOException {
+    return withOtherTokenAdvice(revocationNotes());
   }
 
   /**
@@ -79,56 +81,66 @@ public final class OperatorTokenCheck {
    * is safe. The token must stay valid and also keep its permissions.
    *
    * @param isReplaced tests whether the run overwrites the ACL policy with a given name
-   * @param written the policies that the pause writes, including those that it recreates
+   * @param writtenPolicies the policies that the pause writes, including those that it recreates
    */
-  List<Note> findPauseRisks(Predicate<PolicyName> isReplaced, Map<PolicyName, PolicyText> written)
+  List<Note> findPauseRisks(
+      Predicate<PolicyName> isReplaced, Map<PolicyName, PolicyText> writtenPolicies)
       throws IOException {
-    List<Note> dangers = new ArrayList<>(revocations());
+    List<Note> risks = new ArrayList<>(revocationNotes());
     Set<PolicyName> policies = PolicyName.allOf(token.policies());
-    if (token.isRoot() || !dangers.isEmpty()) {
-      return withOtherTokenAdvice(dangers);
+    if (token.isRoot() || !risks.isEmpty()) {
+      return withOtherTokenAdvice(risks);
     }
-    Set<PolicyName> later = PolicyName.allOf(token.policies());
+    Set<PolicyName> policiesAfterPause = PolicyName.allOf(token.policies());
     if (!token.entityId().isEmpty()) {
-      String prefix = current.storagePrefixOf(current.findMountOf("identity/").orElseThrow());
-      IdentityStore before = IdentityStore.read(current.snapshot(), prefix);
+      String prefix =
+          currentMounts.storagePrefixOf(currentMounts.findMountOf("identity/").orElseThrow());
+      IdentityStore before = IdentityStore.read(currentMounts.snapshot(), prefix);
       IdentityStore after =
-          before.with(
-              changes.stream().filter(change -> change.storagePrefix().equals(prefix)).toList());
+          before.withChanges(
+              identityChanges.stream()
+                  .filter(change -> change.storagePrefix().equals(prefix))
+                  .toList());
       Optional<Identity> entity = before.get(token.entityId());
       if (entity.isPresent()) {
         policies.addAll(before.policiesOf(entity.get()));
-        later.addAll(after.policiesOf(after.get(token.entityId()).orElseThrow()));
-        dangers.addAll(changesOfEntity(entity.get(), before, after));
+        policiesAfterPause.addAll(after.policiesOf(after.get(token.entityId()).orElseThrow()));
+        risks.addAll(entityChangeRisks(entity.get(), before, after));
       }
     }
     policies.stream()
         .filter(isReplaced)
-        .forEach(policy -> dangers.add(ItemProblem.TOKEN_POLICY_CHANGES.note(policy.text())));
+        .forEach(policy -> risks.add(ItemProblem.TOKEN_POLICY_CHANGES.note(policy.text())));
     return withOtherTokenAdvice(
-        dangers.isEmpty() ? policiesBlockingEndOfPause(policies, later, written) : dangers);
+        risks.isEmpty()
+            ? findEndOfPauseRisks(policies, policiesAfterPause, writtenPolicies)
+            : risks);
   }
 
   /**
    * Returns the policies that the token gains, and that would keep it from ending the pause. A
    * token still names a deleted policy, so it gets the recreated one at once.
    *
-   * @param held the token's policies now
-   * @param later the token's policies after the pause's writes
+   * @param currentPolicies the token's policies now
+   * @param policiesAfterPause the token's policies after the pause's writes
    */
-  private List<Note> policiesBlockingEndOfPause(
-      Set<PolicyName> held, Set<PolicyName> later, Map<PolicyName, PolicyText> written)
+  private List<Note> findEndOfPauseRisks(
+      Set<PolicyName> currentPolicies,
+      Set<PolicyName> policiesAfterPause,
+      Map<PolicyName, PolicyText> writtenPolicies)
       throws IOException {
     List<PolicyName> gained =
-        later.stream().filter(name -> written.containsKey(name) || !held.contains(name)).toList();
+        policiesAfterPause.stream()
+            .filter(name -> writtenPolicies.containsKey(name) || !currentPolicies.contains(name))
+            .toList();
     if (gained.isEmpty()) {
       return List.of();
     }
-    Map<PolicyName, PolicyText> texts = currentTexts(later);
-    texts.putAll(written);
-    texts.keySet().retainAll(later);
-    TokenRules before = new TokenRules(currentTexts(held).values(), openBao);
-    TokenRules after = new TokenRules(texts.values(), openBao);
+    Map<PolicyName, PolicyText> texts = currentPolicyTexts(policiesAfterPause);
+    texts.putAll(writtenPolicies);
+    texts.keySet().retainAll(policiesAfterPause);
+    TokenRules before = new TokenRules(currentPolicyTexts(currentPolicies).values(), isOpenBao);
+    TokenRules after = new TokenRules(texts.values(), isOpenBao);
     return gained.stream()
         .filter(texts::containsKey)
         .filter(name -> blocksEndOfPause(Objects.requireNonNull(texts.get(name)), before, after))
@@ -136,9 +148,9 @@ public final class OperatorTokenCheck {
         .toList();
   }
 
-  private Map<PolicyName, PolicyText> currentTexts(Set<PolicyName> names) throws IOException {
+  private Map<PolicyName, PolicyText> currentPolicyTexts(Set<PolicyName> names) throws IOException {
     Map<PolicyName, PolicyText> texts = new HashMap<>();
-    current
+    currentMounts
         .namespace("")
         .orElseThrow()
         .readPolicies(names)
@@ -147,16 +159,16 @@ public final class OperatorTokenCheck {
   }
 
   private boolean blocksEndOfPause(PolicyText gained, TokenRules before, TokenRules after) {
-    for (Map.Entry<String, List<String>> needed :
-        ClientPause.capabilitiesToEnd(limits).entrySet()) {
-      String path = needed.getKey();
-      for (String capability : needed.getValue()) {
-        Set<String> sent =
-            capability.equals("update") ? ClientPause.parametersToEnd(limits) : Set.of();
+    for (Map.Entry<String, List<String>> requirement :
+        ClientPause.capabilitiesToEnd(rateLimits).entrySet()) {
+      String path = requirement.getKey();
+      for (String capability : requirement.getValue()) {
+        Set<String> sentParameters =
+            capability.equals("update") ? ClientPause.parametersToEnd(rateLimits) : Set.of();
         // A pause does without the optional quotas that the token can't write anyway.
         if (after.isDeniedBy(gained, capability, path)
             || (before.allows(capability, path)
-                && after.isRestrictedBy(gained, capability, path, sent))) {
+                && after.isRestrictedBy(gained, capability, path, sentParameters))) {
           return true;
         }
       }
@@ -164,24 +176,23 @@ public final class OperatorTokenCheck {
     return false;
   }
 
-  private List<Note> revocations() throws IOException {
-    List<Note> dangers = new ArrayList<>(lossOf(token.entityId(), changes));
-    if (current.all().stream()
+  private List<Note> revocationNotes() throws IOException {
+    List<Note> risks = new ArrayList<>(entityLossNotes(token.entityId(), identityChanges));
+    if (currentMounts.all().stream()
         .filter(mount -> mount.entry().isAuthMethod())
         .anyMatch(losesTokens)) {
-      for (String login : loginsOfAncestors()) {
-        current
-            .findMountOf(login)
+      for (String loginPath : loginPathsOfTokenChain()) {
+        currentMounts
+            .findMountOf(loginPath)
             .filter(losesTokens)
-            .ifPresent(
-                method -> dangers.add(ItemProblem.TOKEN_LOSES_MOUNT.noteAbout(method.path())));
+            .ifPresent(method -> risks.add(ItemProblem.TOKEN_LOSES_MOUNT.noteAbout(method.path())));
       }
     }
-    return dangers;
+    return risks;
   }
 
-  private static List<Note> lossOf(String entityId, List<IdentityChange> changes) {
-    return changes.stream()
+  private static List<Note> entityLossNotes(String entityId, List<IdentityChange> identityChanges) {
+    return identityChanges.stream()
         .filter(change ->
             change.id().equals(entityId)
                 && change.after().filter(entity -> !entity.isDisabled()).isEmpty())
@@ -194,9 +205,10 @@ public final class OperatorTokenCheck {
    * Returns the reasons why the token would stop working if these writes were made through the API.
    * Such writes never delete an entity, so the only reason is that they disable the token's entity.
    */
-  static List<Note> findDisabling(OperatorAccess operator, List<WantedWrite.EntityOrGroup> writes) {
+  static List<Note> findDisabledEntityRisks(
+      OperatorAccess operator, List<WantedWrite.EntityOrGroup> writes) {
     return withOtherTokenAdvice(
-        lossOf(
+        entityLossNotes(
             operator.entityId(),
             writes.stream()
                 .filter(write -> write.wanted().isPresent())
@@ -208,30 +220,30 @@ public final class OperatorTokenCheck {
    * Returns the auth paths, such as {@code auth/userpass/login/alice}, that issued the token and
    * its ancestors. The ancestors matter because revoking a token also revokes its children.
    */
-  private Set<String> loginsOfAncestors() throws IOException {
-    Set<String> logins = new TreeSet<>(List.of(token.path()));
+  private Set<String> loginPathsOfTokenChain() throws IOException {
+    Set<String> loginPaths = new TreeSet<>(List.of(token.path()));
     if (token.isOrphan()) {
-      return logins;
+      return loginPaths;
     }
-    Map<String, StoredToken> byId = new HashMap<>();
-    current
+    Map<String, StoredToken> tokensById = new HashMap<>();
+    currentMounts
         .snapshot()
         .scan(
             List.of("sys/token/id/"),
             (key, content) -> {
               StoredToken stored =
                   StoredJson.read("sys/token/id/...", content.read(), StoredToken.class);
-              byId.put(stored.id(), stored);
+              tokensById.put(stored.id(), stored);
             });
     Optional<StoredToken> ancestor =
-        byId.values().stream()
+        tokensById.values().stream()
             .filter(stored -> token.accessor().equals(stored.accessor()))
             .findFirst();
     while (ancestor.isPresent()) {
-      ancestor.get().path().ifPresent(logins::add);
-      ancestor = ancestor.get().parent().map(byId::remove);
+      ancestor.get().path().ifPresent(loginPaths::add);
+      ancestor = ancestor.get().parent().map(tokensById::remove);
     }
-    return logins;
+    return loginPaths;
   }
 
   private record StoredToken(
@@ -243,34 +255,34 @@ public final class OperatorTokenCheck {
     }
   }
 
-  private static List<Note> withOtherTokenAdvice(List<Note> dangers) {
-    return dangers.isEmpty()
+  private static List<Note> withOtherTokenAdvice(List<Note> risks) {
+    return risks.isEmpty()
         ? List.of()
-        : Stream.concat(dangers.stream(), Stream.of(ItemProblem.NEEDS_OTHER_TOKEN.note())).toList();
+        : Stream.concat(risks.stream(), Stream.of(ItemProblem.NEEDS_OTHER_TOKEN.note())).toList();
   }
 
-  private List<Note> changesOfEntity(Identity entity, IdentityStore before, IdentityStore after)
+  private List<Note> entityChangeRisks(Identity entity, IdentityStore before, IdentityStore after)
       throws IOException {
-    Identity changed = after.get(entity.id()).orElseThrow();
+    Identity changedEntity = after.get(entity.id()).orElseThrow();
     // Treat any change to the entity as a danger, because policy templates can refer to each of its
     // fields.
-    if (!changed.compareWithLater(entity).nonCredentialChanges().isEmpty()) {
+    if (!changedEntity.compareWithLater(entity).nonCredentialChanges().isEmpty()) {
       return List.of(ItemProblem.TOKEN_ENTITY_CHANGES.note(entity.name()));
     }
     Set<PolicyName> policiesNow = before.policiesOf(entity);
-    Set<PolicyName> policiesLater = after.policiesOf(changed);
-    List<Note> dangers = new ArrayList<>();
+    Set<PolicyName> policiesLater = after.policiesOf(changedEntity);
+    List<Note> risks = new ArrayList<>();
     for (PolicyName policy : policiesNow) {
       if (!policiesLater.contains(policy)) {
-        dangers.add(ItemProblem.TOKEN_LOSES_POLICY.note(policy.text()));
+        risks.add(ItemProblem.TOKEN_LOSES_POLICY.note(policy.text()));
       }
     }
     for (PolicyName policy :
-        DenyingPolicies.among(policiesLater, current.namespace("").orElseThrow())) {
+        DenyingPolicies.namesAmong(policiesLater, currentMounts.namespace("").orElseThrow())) {
       if (!policiesNow.contains(policy)) {
-        dangers.add(ItemProblem.TOKEN_GAINS_DENIAL.note(policy.text()));
+        risks.add(ItemProblem.TOKEN_GAINS_DENIAL.note(policy.text()));
       }
     }
-    return dangers;
+    return risks;
   }
 }

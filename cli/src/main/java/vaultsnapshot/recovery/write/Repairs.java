@@ -44,10 +44,10 @@ import vaultsnapshot.vault.DataApi;
  * an interrupted run began.
  */
 public final class Repairs {
-  private static final String ISSUERS = "config/issuer/";
+  private static final String ISSUER_PREFIX = "config/issuer/";
 
   private final SnapshotMounts older;
-  private final LiveMounts live;
+  private final LiveMounts liveMounts;
   private final Optional<SnapshotMounts> fresh;
   private final BiPredicate<NamespacedMount, ItemRef> isChosen;
   private final Predicate<StoredItem> hasOutdatedPassword;
@@ -64,12 +64,12 @@ public final class Repairs {
    */
   public Repairs(
       SnapshotMounts older,
-      LiveMounts live,
+      LiveMounts liveMounts,
       Optional<SnapshotMounts> fresh,
       BiPredicate<NamespacedMount, ItemRef> isChosen,
       Predicate<StoredItem> hasOutdatedPassword) {
     this.older = older;
-    this.live = live;
+    this.liveMounts = liveMounts;
     this.fresh = fresh;
     this.isChosen = isChosen;
     this.hasOutdatedPassword = hasOutdatedPassword;
@@ -84,27 +84,29 @@ public final class Repairs {
       throws IOException, InterruptedException {
     StorageKeyParser keyParser = new StorageKeyParser(older.snapshot());
     List<WantedWrite.Repair> repairs = new ArrayList<>();
-    for (NamespacedMount old : mounts) {
-      if (old.entry().type().equals("pki")) {
-        repairs.addAll(findMissingCrls(old, readChosen(keyParser, old, ISSUERS)));
+    for (NamespacedMount oldMount : mounts) {
+      if (oldMount.entry().type().equals("pki")) {
+        repairs.addAll(
+            findCrlRebuilds(oldMount, readChosenItems(keyParser, oldMount, ISSUER_PREFIX)));
       }
-      Optional<NamespacedMount> current =
+      Optional<NamespacedMount> currentMount =
           fresh.flatMap(cluster ->
               cluster
-                  .byUuid(old.uuid())
-                  .filter(now -> cluster.storagePrefixOf(now).equals(older.storagePrefixOf(old))));
-      if (current.isPresent() && StalePasswords.hasStaticRoles(old.entry())) {
-        repairs.addAll(findStalePasswords(keyParser, old, current.get()));
+                  .byUuid(oldMount.uuid())
+                  .filter(
+                      now -> cluster.storagePrefixOf(now).equals(older.storagePrefixOf(oldMount))));
+      if (currentMount.isPresent() && StalePasswords.hasStaticRoles(oldMount.entry())) {
+        repairs.addAll(findPasswordRotations(keyParser, oldMount, currentMount.get()));
       }
-      if (current.isPresent() && StalePasswords.hasLibraries(old.entry())) {
-        repairs.addAll(findHeldAccounts(keyParser, old, current.get()));
+      if (currentMount.isPresent() && StalePasswords.hasLibraries(oldMount.entry())) {
+        repairs.addAll(findLibraryCheckIns(keyParser, oldMount, currentMount.get()));
       }
     }
     return repairs;
   }
 
   /** Describes a repair for the plan that the user reviews. */
-  public static Difference describe(WantedWrite.Repair repair) {
+  public static Difference differenceOf(WantedWrite.Repair repair) {
     SideEffect effect =
         switch (repair) {
           case WantedWrite.RebuildCrl _ -> SideEffect.REBUILDS_CRL;
@@ -119,7 +121,7 @@ public final class Repairs {
         Phase.DATA,
         repair.namespace(),
         List.of(change),
-        Probe.unverifiable(() -> run(api.run(), repair)));
+        Probe.ofUnverifiableRequest(() -> run(api.run(), repair)));
   }
 
   private static void run(DataApi cluster, WantedWrite.Repair repair)
@@ -128,21 +130,20 @@ public final class Repairs {
     live.requireUnchanged();
     Optional<String> error =
         switch (repair) {
-          case WantedWrite.RebuildCrl _ ->
-              RestoredMount.buildRevocationLists(live.api(), live.path());
+          case WantedWrite.RebuildCrl _ -> RestoredMount.rebuildCrls(live.api(), live.path());
           case WantedWrite.RotatePassword role ->
-              RestoredMount.rotatePassword(live.api(), live.path(), role.role());
+              RestoredMount.rotatePassword(live.api(), live.path(), role.roleName());
           case WantedWrite.CheckIn library ->
-              LibraryCheckIn.run(live.api(), live.path(), library.library());
+              LibraryCheckIn.run(live.api(), live.path(), library.libraryName());
         };
     if (error.isPresent()) {
       throw new ExplainedException(error.get());
     }
   }
 
-  public static boolean hasSameRotation(StoredItem role, StoredItem later) {
+  public static boolean hasSameLastRotation(StoredItem role, StoredItem laterRole) {
     String field = "static_account.last_vault_rotation";
-    return Json.text(role.fields(), field).equals(Json.text(later.fields(), field));
+    return Json.text(role.fields(), field).equals(Json.text(laterRole.fields(), field));
   }
 
   /**
@@ -150,23 +151,23 @@ public final class Repairs {
    * in the running cluster without one. This queries the API, because {@code recover} may have no
    * fresh snapshot of the cluster.
    */
-  private List<WantedWrite.Repair> findMissingCrls(
-      NamespacedMount old, Map<String, StoredItem> issuers)
+  private List<WantedWrite.Repair> findCrlRebuilds(
+      NamespacedMount oldMount, Map<String, StoredItem> issuers)
       throws IOException, InterruptedException {
-    Optional<LiveMount> mount = issuers.isEmpty() ? Optional.empty() : live.find(old);
+    Optional<LiveMount> mount = issuers.isEmpty() ? Optional.empty() : liveMounts.find(oldMount);
     if (mount.isEmpty()) {
       return List.of();
     }
-    NamespacedMount current =
+    NamespacedMount currentMount =
         new NamespacedMount(
-            mount.get().api().namespace(), old.entry().withPath(mount.get().path()));
+            mount.get().api().namespace(), oldMount.entry().withPath(mount.get().path()));
     List<WantedWrite.Repair> repairs = new ArrayList<>();
-    for (String id : issuersWithCrl(old)) {
+    for (String id : issuersWithCrl(oldMount)) {
       StoredItem issuer = issuers.get(id);
       if (issuer != null
-          && serves(mount.get(), "issuer/" + id + "/json", "certificate")
-          && !serves(mount.get(), "issuer/" + id + "/crl", "crl")) {
-        repairs.add(new WantedWrite.RebuildCrl(refOf(issuer), current));
+          && responseHasField(mount.get(), "issuer/" + id + "/json", "certificate")
+          && !responseHasField(mount.get(), "issuer/" + id + "/crl", "crl")) {
+        repairs.add(new WantedWrite.RebuildCrl(refOf(issuer), currentMount));
       }
     }
     return repairs;
@@ -176,58 +177,61 @@ public final class Repairs {
    * Returns whether the response of an unauthenticated PKI endpoint has a value for a field. For a
    * missing issuer or CRL, Vault responds with status 500 or an empty field.
    */
-  private static boolean serves(LiveMount mount, String path, String field)
+  private static boolean responseHasField(LiveMount mount, String path, String field)
       throws IOException, InterruptedException {
     JsonObject response = mount.api().readRaw(mount.path() + path).json().orElse(Json.of());
     return FieldRules.isSet(Json.objectOrEmpty(response, "data").get(field));
   }
 
-  private Set<String> issuersWithCrl(NamespacedMount old) throws IOException {
-    String key = older.storagePrefixOf(old) + "crls/config";
-    byte[] record = older.snapshot().readAll(Set.of(key)).get(key);
+  private Set<String> issuersWithCrl(NamespacedMount oldMount) throws IOException {
+    String key = older.storagePrefixOf(oldMount) + "crls/config";
+    byte[] record = older.snapshot().readRecords(Set.of(key)).get(key);
     return record == null
         ? Set.of()
         : Json.objectOrEmpty(StoredJson.parse(key, record), "issuer_id_crl_map").keySet();
   }
 
-  private List<WantedWrite.Repair> findStalePasswords(
-      StorageKeyParser keyParser, NamespacedMount old, NamespacedMount current) throws IOException {
+  private List<WantedWrite.Repair> findPasswordRotations(
+      StorageKeyParser keyParser, NamespacedMount oldMount, NamespacedMount currentMount)
+      throws IOException {
     Map<String, StoredItem> roles =
-        read(fresh.orElseThrow(), keyParser, current, StalePasswords.STATIC_ROLES);
+        readItems(fresh.orElseThrow(), keyParser, currentMount, StalePasswords.STATIC_ROLE_PREFIX);
     List<WantedWrite.Repair> repairs = new ArrayList<>();
-    readChosen(keyParser, old, StalePasswords.STATIC_ROLES)
+    readChosenItems(keyParser, oldMount, StalePasswords.STATIC_ROLE_PREFIX)
         .forEach((name, role) -> {
           StoredItem now = roles.get(name);
           if (now != null
-              && (StalePasswords.isMarked(now)
-                  || (hasOutdatedPassword.test(role) && hasSameRotation(role, now)))) {
-            repairs.add(new WantedWrite.RotatePassword(refOf(role), current, name));
+              && (StalePasswords.isMarkedForRotation(now)
+                  || (hasOutdatedPassword.test(role) && hasSameLastRotation(role, now)))) {
+            repairs.add(new WantedWrite.RotatePassword(refOf(role), currentMount, name));
           }
         });
     return repairs;
   }
 
-  private List<WantedWrite.Repair> findHeldAccounts(
-      StorageKeyParser keyParser, NamespacedMount old, NamespacedMount current) throws IOException {
-    Set<String> held = StalePasswords.heldAccounts(fresh.orElseThrow(), current);
+  private List<WantedWrite.Repair> findLibraryCheckIns(
+      StorageKeyParser keyParser, NamespacedMount oldMount, NamespacedMount currentMount)
+      throws IOException {
+    Set<String> blockedAccounts = StalePasswords.blockedAccounts(fresh.orElseThrow(), currentMount);
     Map<String, StoredItem> libraries =
-        read(fresh.orElseThrow(), keyParser, current, StalePasswords.LIBRARIES);
+        readItems(fresh.orElseThrow(), keyParser, currentMount, StalePasswords.LIBRARY_PREFIX);
     List<WantedWrite.Repair> repairs = new ArrayList<>();
-    readChosen(keyParser, old, StalePasswords.LIBRARIES)
+    readChosenItems(keyParser, oldMount, StalePasswords.LIBRARY_PREFIX)
         .forEach((name, library) -> {
           StoredItem now = libraries.get(name);
           if (now != null
-              && !Collections.disjoint(held, Json.texts(now.fields(), "service_account_names"))) {
-            repairs.add(new WantedWrite.CheckIn(refOf(library), current, name));
+              && !Collections.disjoint(
+                  blockedAccounts, Json.texts(now.fields(), "service_account_names"))) {
+            repairs.add(new WantedWrite.CheckIn(refOf(library), currentMount, name));
           }
         });
     return repairs;
   }
 
-  private Map<String, StoredItem> readChosen(
-      StorageKeyParser keyParser, NamespacedMount old, String prefix) throws IOException {
-    Map<String, StoredItem> items = read(older, keyParser, old, prefix);
-    items.values().removeIf(item -> !isChosen.test(old, refOf(item)));
+  private Map<String, StoredItem> readChosenItems(
+      StorageKeyParser keyParser, NamespacedMount oldMount, String prefix) throws IOException {
+    Map<String, StoredItem> items = readItems(older, keyParser, oldMount, prefix);
+    items.values().removeIf(item -> !isChosen.test(oldMount, refOf(item)));
     return items;
   }
 
@@ -235,7 +239,7 @@ public final class Repairs {
    * Returns a mount's items under a storage prefix, keyed by the part of the storage key that
    * follows the prefix.
    */
-  private static Map<String, StoredItem> read(
+  private static Map<String, StoredItem> readItems(
       SnapshotMounts snapshot, StorageKeyParser keyParser, NamespacedMount mount, String prefix)
       throws IOException {
     Map<String, StoredItem> items = new TreeMap<>();

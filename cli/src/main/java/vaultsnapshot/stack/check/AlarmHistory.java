@@ -23,8 +23,8 @@ import vaultsnapshot.stack.check.StackCheck.StackFinding;
  * history.
  */
 public record AlarmHistory(BackupStack stack) {
-  private static final String FAILED = "Failed to execute action ";
-  private static final String SUCCEEDED = "Successfully executed action ";
+  private static final String FAILURE_PREFIX = "Failed to execute action ";
+  private static final String SUCCESS_PREFIX = "Successfully executed action ";
 
   /**
    * Returns a finding if CloudWatch's last attempt to publish a notification failed, or if the
@@ -32,8 +32,8 @@ public record AlarmHistory(BackupStack stack) {
    */
   public List<StackFinding> check() {
     try {
-      Collection<String> alarms = stack.resources("AWS::CloudWatch::Alarm").values();
-      String topic = stack.alarmTopic();
+      Collection<String> alarms = stack.readResourceIds("AWS::CloudWatch::Alarm").values();
+      String topic = stack.readAlarmTopicArn();
       List<AlarmHistoryItem> actions =
           stack
               .account()
@@ -41,8 +41,9 @@ public record AlarmHistory(BackupStack stack) {
                   CloudWatchClient.builder(),
                   "cloudwatch:DescribeAlarmHistory",
                   cloudWatch ->
-                      alarms.stream().flatMap(name -> actions(cloudWatch, name)).toList());
-      return lastFailure(actions, topic).map(failure -> explain(failure, topic)).stream().toList();
+                      alarms.stream().flatMap(name -> readActions(cloudWatch, name)).toList());
+      return lastFailure(actions, topic).map(failure -> failureFinding(failure, topic)).stream()
+          .toList();
     } catch (ExplainedException failure) {
       return List.of(
           StackFinding.unchecked(
@@ -52,7 +53,7 @@ public record AlarmHistory(BackupStack stack) {
     }
   }
 
-  private static Stream<AlarmHistoryItem> actions(CloudWatchClient cloudWatch, String alarm) {
+  private static Stream<AlarmHistoryItem> readActions(CloudWatchClient cloudWatch, String alarm) {
     return cloudWatch
         .describeAlarmHistoryPaginator(
             request -> request.alarmName(alarm).historyItemType(HistoryItemType.ACTION))
@@ -67,16 +68,17 @@ public record AlarmHistory(BackupStack stack) {
   static Optional<AlarmHistoryItem> lastFailure(List<AlarmHistoryItem> actions, String topic) {
     // Only count attempts to publish to the current topic. An alarm can have other actions, and the
     // stack may have used another topic before.
-    Pattern attempt =
+    Pattern attemptPattern =
         Pattern.compile(
-            "(?s)(%s|%s)%s(\\.? .*)?".formatted(FAILED, SUCCEEDED, Pattern.quote(topic)));
+            "(?s)(%s|%s)%s(\\.? .*)?"
+                .formatted(FAILURE_PREFIX, SUCCESS_PREFIX, Pattern.quote(topic)));
     return actions.stream()
-        .filter(item -> attempt.matcher(String.valueOf(item.historySummary())).matches())
+        .filter(item -> attemptPattern.matcher(String.valueOf(item.historySummary())).matches())
         .max(Comparator.comparing(AlarmHistoryItem::timestamp))
-        .filter(item -> item.historySummary().startsWith(FAILED));
+        .filter(item -> item.historySummary().startsWith(FAILURE_PREFIX));
   }
 
-  private static StackFinding explain(AlarmHistoryItem failure, String topic) {
+  private static StackFinding failureFinding(AlarmHistoryItem failure, String topic) {
     String reason =
         Json.parseObject(String.valueOf(failure.historyData()))
             .flatMap(data -> Json.text(data, "error"))

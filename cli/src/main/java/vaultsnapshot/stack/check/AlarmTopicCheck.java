@@ -17,7 +17,7 @@ import vaultsnapshot.stack.check.StackCheck.StackFinding;
 public record AlarmTopicCheck(BackupStack stack) {
   static final String CHECK_NAME = "alarm topic";
 
-  private static final String PENDING = "PendingConfirmation";
+  private static final String PENDING_CONFIRMATION = "PendingConfirmation";
 
   /**
    * Reports an alarm topic that is encrypted with the AWS managed key {@code alias/aws/sns}.
@@ -26,7 +26,7 @@ public record AlarmTopicCheck(BackupStack stack) {
    */
   List<StackFinding> checkKey() {
     try {
-      String topic = stack.alarmTopic();
+      String topic = stack.readAlarmTopicArn();
       Map<String, String> attributes =
           call(
               "sns:GetTopicAttributes",
@@ -50,30 +50,32 @@ public record AlarmTopicCheck(BackupStack stack) {
    * Checks that the address in the AlarmEmail parameter has a confirmed subscription to the topic.
    * If AlarmEmail is empty, any confirmed subscription passes.
    *
-   * @param withAttributes whether to also note if the address can be unsubscribed without
+   * @param checksUnsubscribeLink whether to also note if the address can be unsubscribed without
    *     authentication, which needs another permission
    */
-  public List<StackFinding> checkSubscription(boolean withAttributes) {
+  public List<StackFinding> checkSubscription(boolean checksUnsubscribeLink) {
     try {
-      String topic = stack.alarmTopic();
+      String topic = stack.readAlarmTopicArn();
       List<String> states = new ArrayList<>();
       boolean allowsAnonymousUnsubscribe = false;
-      for (String state : subscriptions(topic)) {
+      for (String state : listSubscriptionStates(topic)) {
         Map<String, String> attributes =
-            !withAttributes || email().isEmpty() || !isArn(state) ? Map.of() : attributes(state);
+            !checksUnsubscribeLink || email().isEmpty() || !isArn(state)
+                ? Map.of()
+                : readAttributes(state);
         // Check the attribute too, because LocalStack lists an ARN even for an unconfirmed
         // subscription.
-        boolean pending = "true".equals(attributes.get(PENDING));
-        states.add(pending ? PENDING : state);
+        boolean isPending = "true".equals(attributes.get(PENDING_CONFIRMATION));
+        states.add(isPending ? PENDING_CONFIRMATION : state);
         allowsAnonymousUnsubscribe |=
-            !pending && "false".equals(attributes.get("ConfirmationWasAuthenticated"));
+            !isPending && "false".equals(attributes.get("ConfirmationWasAuthenticated"));
       }
-      StackFinding delivery = describe(email(), topic, states);
+      StackFinding delivery = subscriptionFinding(email(), topic, states);
       return allowsAnonymousUnsubscribe
           ? List.of(delivery, unsubscribeLinkFinding())
           : List.of(delivery);
     } catch (ExplainedException failure) {
-      return List.of(withoutSubscriptions(failure));
+      return List.of(lookupFailureFinding(failure));
     }
   }
 
@@ -85,7 +87,7 @@ public record AlarmTopicCheck(BackupStack stack) {
             .formatted(email()));
   }
 
-  private static StackFinding withoutSubscriptions(ExplainedException failure) {
+  private static StackFinding lookupFailureFinding(ExplainedException failure) {
     if (failure.getCause() instanceof NotFoundException) {
       return new StackFinding(
           Result.FAILED,
@@ -100,7 +102,7 @@ public record AlarmTopicCheck(BackupStack stack) {
    * AlarmEmail is empty. SNS gives the state as an ARN, {@code PendingConfirmation} or {@code
    * Deleted}.
    */
-  private List<String> subscriptions(String topic) throws ExplainedException {
+  private List<String> listSubscriptionStates(String topic) throws ExplainedException {
     return call(
         "sns:ListSubscriptionsByTopic",
         sns ->
@@ -108,12 +110,13 @@ public record AlarmTopicCheck(BackupStack stack) {
                 .listSubscriptionsByTopicPaginator(request -> request.topicArn(topic))
                 .subscriptions()
                 .stream()
-                .filter(one -> email().isEmpty() || email().equalsIgnoreCase(one.endpoint()))
+                .filter(subscription ->
+                    email().isEmpty() || email().equalsIgnoreCase(subscription.endpoint()))
                 .map(Subscription::subscriptionArn)
                 .toList());
   }
 
-  private Map<String, String> attributes(String subscription) throws ExplainedException {
+  private Map<String, String> readAttributes(String subscription) throws ExplainedException {
     return call(
         "sns:GetSubscriptionAttributes",
         sns ->
@@ -127,18 +130,18 @@ public record AlarmTopicCheck(BackupStack stack) {
    * @param states the state of each subscription: its ARN if it is confirmed, and otherwise {@code
    *     PendingConfirmation} or {@code Deleted}
    */
-  StackFinding describe(String email, String topic, List<String> states) {
-    boolean confirmed = states.stream().anyMatch(AlarmTopicCheck::isArn);
+  StackFinding subscriptionFinding(String email, String topic, List<String> states) {
+    boolean isConfirmed = states.stream().anyMatch(AlarmTopicCheck::isArn);
     String text;
     if (email.isEmpty()) {
       text =
-          (confirmed
+          (isConfirmed
                   ? "The topic has a confirmed subscription: "
                   : "No one receives alerts. Subscribe to the topic ")
               + topic;
-    } else if (confirmed) {
+    } else if (isConfirmed) {
       text = email + " has confirmed its subscription.";
-    } else if (states.contains(PENDING)) {
+    } else if (states.contains(PENDING_CONFIRMATION)) {
       text =
           "%s won't receive alerts until the subscription is confirmed. Confirm it with the AWS CLI instead of clicking the emailed link, so that email scanners can't unsubscribe you later. Copy the Token parameter from the link in the email from AWS Notifications, and run: aws sns confirm-subscription %s --authenticate-on-unsubscribe true --topic-arn %s --token TOKEN"
               .formatted(email, stack.account().cliOptions(), Printable.shellWord(topic));
@@ -152,7 +155,7 @@ public record AlarmTopicCheck(BackupStack stack) {
                   Printable.shellWord(email));
     }
     return new StackFinding(
-        confirmed ? Result.PASSED : Result.FAILED, StackCheck.ALARM_MAIL_CHECK, text);
+        isConfirmed ? Result.PASSED : Result.FAILED, StackCheck.ALARM_MAIL_CHECK, text);
   }
 
   private static boolean isArn(String state) {

@@ -18,38 +18,40 @@ import vaultsnapshot.stack.check.StackCheck.StackFinding;
  * Detects a stack from an early release, which needs the extra steps in
  * docs/operate/upgrade-steps.md.
  */
-record EarlyReleaseCheck(BackupStack stack, boolean pathStyle) {
-  private static final String CHECK = "early version";
-  private static final String STEPS =
+record EarlyReleaseCheck(BackupStack stack, boolean usesPathStyle) {
+  private static final String CHECK_NAME = "early version";
+  private static final String UPGRADE_ADVICE =
       "read \"Early lifecycle rules\" in docs/operate/upgrade-steps.md before you upgrade.";
-  private static final Duration S3_LIMIT = Duration.ofMinutes(1);
+  private static final Duration S3_TIMEOUT = Duration.ofMinutes(1);
 
   /**
    * Returns a note if the bucket has the lifecycle rule of an early release, or if its rules can't
    * be read. Several releases share version 0.1.0, and only these rules tell them apart.
    */
   Optional<StackFinding> run() throws InvalidInputException, InterruptedException {
-    StorageSettings storage = new StorageSettings(stack.bucket(), stack.cluster(), pathStyle);
-    try (S3Client s3 = stack.account().s3(storage)) {
+    StorageSettings storage = new StorageSettings(stack.bucket(), stack.cluster(), usesPathStyle);
+    try (S3Client s3 = stack.account().newS3Client(storage)) {
       List<LifecycleRule> rules =
-          new Bucket(s3, storage, Instant.now().plus(S3_LIMIT)).configuration().readLifecycle();
-      return rules.stream().anyMatch(this::isEarly)
+          new Bucket(s3, storage, Instant.now().plus(S3_TIMEOUT))
+              .configuration()
+              .readLifecycleRules();
+      return rules.stream().anyMatch(this::isEarlyReleaseRule)
           ? note(
               "The bucket has a 'monthly' lifecycle rule from an older vault-snapshot release. Upgrading the stack changes how snapshots expire, so "
-                  + STEPS)
+                  + UPGRADE_ADVICE)
           : Optional.empty();
     } catch (BucketException unreadable) {
       return note(
           "Couldn't check for legacy lifecycle rules (s3:GetLifecycleConfiguration failed). They matter only when you upgrade this stack. If the bucket has a rule with 'monthly' in its name, "
-              + STEPS);
+              + UPGRADE_ADVICE);
     }
   }
 
-  private boolean isEarly(LifecycleRule rule) {
-    return rule.appliesTo(stack.cluster() + "/") && rule.tags().containsValue("monthly");
+  private boolean isEarlyReleaseRule(LifecycleRule rule) {
+    return rule.overlapsPrefix(stack.cluster() + "/") && rule.tags().containsValue("monthly");
   }
 
   private static Optional<StackFinding> note(String text) {
-    return Optional.of(new StackFinding(Result.NOTE, CHECK, text));
+    return Optional.of(new StackFinding(Result.NOTE, CHECK_NAME, text));
   }
 }

@@ -24,14 +24,14 @@ record ParameterCheck(BackupStack stack) {
    * template's default if the file doesn't set it.
    */
   List<StackFinding> compareWith(SamEnvironment environment) {
-    Map<String, String> wanted;
+    Map<String, String> configuredValues;
     try {
       if (!environment.isSetUp()) {
         // The file has no real parameters to compare with. The stack got them elsewhere, for
         // example from SAM's command line.
         return List.of();
       }
-      wanted = environment.parameters();
+      configuredValues = environment.parameters();
     } catch (InvalidInputException unreadable) {
       return List.of(
           new StackFinding(
@@ -41,19 +41,22 @@ record ParameterCheck(BackupStack stack) {
     }
     List<StackFinding> findings = new ArrayList<>();
     for (String name : new TreeSet<>(stack.parameters().keySet())) {
-      String deployed = stack.parameter(name);
+      String deployedValue = stack.parameter(name);
       // Remove backslashes before comparing, because SAM removes the backslash before a space or a
       // quote.
-      String value = wanted.getOrDefault(name, TemplateDefaults.of(name)).replace("\\", "");
-      if (deployed.equals(value)) {
+      String expectedValue =
+          configuredValues
+              .getOrDefault(name, TemplateDefaults.defaultValue(name))
+              .replace("\\", "");
+      if (deployedValue.equals(expectedValue)) {
         continue;
       }
       String text =
-          wanted.containsKey(name)
+          configuredValues.containsKey(name)
               ? "The stack has \"%s\", but %s has \"%s\". Run sam deploy to apply the file's value, or correct the file."
-                  .formatted(deployed, environment.file(), value)
+                  .formatted(deployedValue, environment.file(), expectedValue)
               : "The stack still has \"%s\", although %s doesn't set this parameter, because SAM keeps previously deployed values. To return to the default, add '%s=\"%s\"' to parameter_overrides and run sam deploy. To keep the deployed value, add that instead."
-                  .formatted(deployed, environment.file(), name, value);
+                  .formatted(deployedValue, environment.file(), name, expectedValue);
       findings.add(new StackFinding(Result.WARNING, name, text));
     }
     return findings;
@@ -81,7 +84,7 @@ record ParameterCheck(BackupStack stack) {
               "Can't calculate when %s runs. Make sure that backups are at most MaxAgeHours apart."
                   .formatted(schedule.expression())));
     }
-    if (interval.get().compareTo(stack.maxAge()) <= 0) {
+    if (interval.get().compareTo(stack.maxSnapshotAge()) <= 0) {
       return List.of();
     }
     long hours = Math.ceilDiv(interval.get().toMinutes(), 60);

@@ -18,30 +18,30 @@ import vaultsnapshot.stack.setup.DeployDefaults;
  */
 public record SamConfigCheck(SamEnvironment environment) {
   public List<StackFinding> run() {
-    return Stream.concat(checkTemplateFileKey().stream(), checkPrefix().stream()).toList();
+    return Stream.concat(checkTemplateFileKey().stream(), checkSharedS3Prefix().stream()).toList();
   }
 
   private Optional<StackFinding> checkTemplateFileKey() {
     if (!environment.setting("template_file").equals(Optional.of(DeployDefaults.BUILT_TEMPLATE))) {
       return Optional.empty();
     }
-    Path stray = environment.file().resolveSibling(".aws-sam/build/samconfig.toml");
+    Path strayConfigFile = environment.file().resolveSibling(".aws-sam/build/samconfig.toml");
     String advice =
         "In %s, rename the key 'template_file' to 'template'. Otherwise, 'sam deploy --guided' and --save-params save your settings under .aws-sam/build, where the next build deletes them."
             .formatted(environment.file());
     return Optional.of(
-        Files.exists(stray)
+        Files.exists(strayConfigFile)
             ? new StackFinding(
                 Result.WARNING,
                 "template_file",
                 "SAM saved settings in %s. Copy the values that you need into your own samconfig.toml. %s"
-                    .formatted(stray, advice))
+                    .formatted(strayConfigFile, advice))
             : new StackFinding(Result.NOTE, "template_file", advice));
   }
 
-  private Optional<StackFinding> checkPrefix() {
+  private Optional<StackFinding> checkSharedS3Prefix() {
     try {
-      for (SamEnvironment other : environment.setUpEnvironments()) {
+      for (SamEnvironment other : environment.environmentsThatAreSetUp()) {
         if (!other.stackName().equals(environment.stackName())
             && packageLocation(other).equals(packageLocation(environment))) {
           return Optional.of(
@@ -62,9 +62,12 @@ public record SamConfigCheck(SamEnvironment environment) {
     }
   }
 
-  private static List<Optional<String>> packageLocation(SamEnvironment stack)
+  private static List<Optional<String>> packageLocation(SamEnvironment samEnvironment)
       throws InvalidInputException {
     return List.of(
-        stack.accountId(), stack.region(), stack.setting("s3_bucket"), stack.setting("s3_prefix"));
+        samEnvironment.accountId(),
+        samEnvironment.region(),
+        samEnvironment.setting("s3_bucket"),
+        samEnvironment.setting("s3_prefix"));
   }
 }

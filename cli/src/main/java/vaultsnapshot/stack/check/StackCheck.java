@@ -25,10 +25,10 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
  *
  * @param environment the environment in samconfig.toml from which the stack should have been
  *     deployed, if there is one
- * @param pathStyle whether to use path-style S3 URLs
+ * @param usesPathStyle whether to use path-style S3 URLs
  */
 public record StackCheck(
-    BackupStack stack, Optional<SamEnvironment> environment, boolean pathStyle) {
+    BackupStack stack, Optional<SamEnvironment> environment, boolean usesPathStyle) {
   public static final String ALARM_MAIL_CHECK = "alarm mail";
 
   /** The possible outcomes of a single check, ordered from worst to best. */
@@ -45,7 +45,7 @@ public record StackCheck(
      * Matches AWS's request ID, which is removed so that {@code check} and {@code status} report a
      * failure with the same text.
      */
-    private static final String REQUEST_ID =
+    private static final String REQUEST_ID_REGEX =
         ", %1$s| \\(%1$s\\)".formatted(AwsErrorResponse.REQUEST_ID_PATTERN);
 
     /**
@@ -62,48 +62,52 @@ public record StackCheck(
           denied ? Result.NOTE : Result.WARNING,
           check,
           "Couldn't check whether %s. %s"
-              .formatted(question, failure.getMessage().replaceAll(REQUEST_ID, "")));
+              .formatted(question, failure.getMessage().replaceAll(REQUEST_ID_REGEX, "")));
     }
   }
 
   /**
    * The results of all checks of a stack.
    *
-   * @param passed whether the setup check inside the function concluded that a backup would work
+   * @param setupCheckPassed whether the setup check inside the function concluded that a backup
+   *     would work
    * @param findings the results of the individual checks, worst first
    */
-  public record Report(boolean passed, List<StackFinding> findings, StackVersion version) {
+  public record Report(
+      boolean setupCheckPassed, List<StackFinding> findings, StackVersion version) {
     /**
      * Returns whether the function's setup check passed and no finding is a failure or a warning.
      * Notes and skipped checks, such as those that wait for the first backup, don't count as
      * problems.
      */
-    public boolean allIsWell() {
-      return passed
-          && findings.stream().allMatch(one -> one.result().compareTo(Result.WARNING) > 0);
+    public boolean hasNoProblems() {
+      return setupCheckPassed
+          && findings.stream().allMatch(finding -> finding.result().compareTo(Result.WARNING) > 0);
     }
   }
 
   /**
    * Runs all checks.
    *
-   * @param notes receives progress messages for the user that explain a delay
+   * @param onProgress receives progress messages for the user that explain a delay
    */
-  public Report run(Consumer<String> notes) throws ExplainedException, InterruptedException {
-    DeployedFunction function = new DeployedFunction(stack, stack.backupFunction(), notes);
+  public Report run(Consumer<String> onProgress) throws ExplainedException, InterruptedException {
+    DeployedFunction function = new DeployedFunction(stack, stack.backupFunctionName(), onProgress);
     JsonObject response = function.invoke(Json.of("action", "check")).json();
-    List<StackFinding> findings = new ArrayList<>(findings(response));
-    AlarmTopicCheck topic = new AlarmTopicCheck(stack);
-    findings.addAll(topic.checkSubscription(/* withAttributes= */ true));
-    findings.addAll(topic.checkKey());
+    List<StackFinding> findings = new ArrayList<>(parseFindings(response));
+    AlarmTopicCheck topicCheck = new AlarmTopicCheck(stack);
+    findings.addAll(topicCheck.checkSubscription(/* checksUnsubscribeLink= */ true));
+    findings.addAll(topicCheck.checkKey());
     findings.addAll(new AlarmHistory(stack).check());
-    ParameterCheck parameters = new ParameterCheck(stack);
-    findings.addAll(parameters.checkSchedule());
-    environment.ifPresent(file -> findings.addAll(parameters.compareWith(file)));
-    environment.ifPresent(file -> findings.addAll(new SamConfigCheck(file).run()));
+    ParameterCheck parameterCheck = new ParameterCheck(stack);
+    findings.addAll(parameterCheck.checkSchedule());
+    environment.ifPresent(
+        samEnvironment -> findings.addAll(parameterCheck.compareWith(samEnvironment)));
+    environment.ifPresent(
+        samEnvironment -> findings.addAll(new SamConfigCheck(samEnvironment).run()));
     StackVersion version = StackVersion.of(stack, Json.text(response, "toolVersion"));
     if (version.isEarlyRelease()) {
-      new EarlyReleaseCheck(stack, pathStyle).run().ifPresent(findings::add);
+      new EarlyReleaseCheck(stack, usesPathStyle).run().ifPresent(findings::add);
     }
     findings.sort(Comparator.comparing(StackFinding::result));
     return new Report(Json.flag(response, "passed").orElse(false), findings, version);
@@ -122,7 +126,7 @@ public record StackCheck(
    * Parses the function's response, which contains an error instead of checks if the function
    * failed.
    */
-  static List<StackFinding> findings(JsonObject response) {
+  static List<StackFinding> parseFindings(JsonObject response) {
     List<JsonObject> checks = Json.objects(response, "checks");
     if (checks.isEmpty()) {
       return List.of(
@@ -137,16 +141,16 @@ public record StackCheck(
     return checks.stream()
         .map(check ->
             new StackFinding(
-                result(Json.text(check, "result").orElse("")),
+                parseResult(Json.text(check, "result").orElse("")),
                 Json.text(check, "check").orElse(""),
                 Json.text(check, "finding").orElse("")))
         .toList();
   }
 
   /** Parses a result. An unknown one, such as from a later version, counts as a warning. */
-  private static Result result(String label) {
+  private static Result parseResult(String jsonName) {
     return Stream.of(Result.values())
-        .filter(known -> RecordJson.jsonName(known).equals(label))
+        .filter(candidate -> RecordJson.jsonName(candidate).equals(jsonName))
         .findFirst()
         .orElse(Result.WARNING);
   }

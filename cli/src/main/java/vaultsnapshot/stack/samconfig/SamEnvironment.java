@@ -19,18 +19,18 @@ import vaultsnapshot.stack.samconfig.Toml.Token;
 
 /** The settings of one stack in {@code samconfig.toml}. SAM calls them an environment. */
 public final class SamEnvironment {
-  public static final String DEFAULT = "default";
+  public static final String DEFAULT_NAME = "default";
   public static final String SECRET_ARN_PARAMETER = "CredentialsSecretArn";
-  public static final String BOUNDARY = "PermissionsBoundaryArn";
+  public static final String BOUNDARY_ARN_PARAMETER = "PermissionsBoundaryArn";
 
   private static final int MAX_BYTES = 1_000_000;
-  public static final String OVERRIDES = "parameter_overrides";
+  public static final String OVERRIDES_KEY = "parameter_overrides";
 
   /**
    * Matches one parameter in {@code parameter_overrides}, in either syntax that SAM accepts: {@code
    * Name=value} or {@code ParameterKey=Name,ParameterValue=value}.
    */
-  private static final Pattern PARAMETER =
+  private static final Pattern PARAMETER_PATTERN =
       Pattern.compile(
           "(?<!\\S)(?:ParameterKey=)?[\"']?(\\w++)[\"']?(?:,ParameterValue)?=(\"(?:\\\\.|[^\"\\\\])*+\"|'[^']*+'|(?:\\\\.|[^\\s\"\\\\])*+)");
 
@@ -63,7 +63,7 @@ public final class SamEnvironment {
     if (text.contains("\0") || text.contains("\uFFFD")) {
       throw new InvalidInputException(name + " must be a UTF-8 text file of at most 1 MB.");
     }
-    return new SamEnvironment(file, new Toml(name, text), DEFAULT);
+    return new SamEnvironment(file, new Toml(name, text), DEFAULT_NAME);
   }
 
   /**
@@ -74,7 +74,7 @@ public final class SamEnvironment {
     Stream<Path> candidates =
         file.endsWith("samconfig.toml") && !Files.exists(file)
             ? Stream.of("samconfig.yaml", "samconfig.yml").map(file::resolveSibling)
-            : Stream.of(file).filter(named -> named.toString().matches("(?i).*\\.ya?ml"));
+            : Stream.of(file).filter(candidate -> candidate.toString().matches("(?i).*\\.ya?ml"));
     return candidates.filter(Files::exists).findFirst();
   }
 
@@ -90,23 +90,23 @@ public final class SamEnvironment {
     return new SamEnvironment(file, toml, other);
   }
 
-  public String text() {
+  public String fileText() {
     return toml.text();
   }
 
-  public List<SamEnvironment> environments() {
-    return toml.topTables().stream().map(this::forEnvironment).toList();
+  public List<SamEnvironment> allEnvironments() {
+    return toml.topLevelTableNames().stream().map(this::forEnvironment).toList();
   }
 
   /** Returns all environments in the file that have been set up for a real cluster. */
-  public List<SamEnvironment> setUpEnvironments() throws InvalidInputException {
-    List<SamEnvironment> used = new ArrayList<>();
-    for (SamEnvironment environment : environments()) {
+  public List<SamEnvironment> environmentsThatAreSetUp() throws InvalidInputException {
+    List<SamEnvironment> matches = new ArrayList<>();
+    for (SamEnvironment environment : allEnvironments()) {
       if (environment.isSetUp()) {
-        used.add(environment);
+        matches.add(environment);
       }
     }
-    return used;
+    return matches;
   }
 
   /**
@@ -114,11 +114,11 @@ public final class SamEnvironment {
    * it has a secret ARN other than the placeholder from the sample file.
    */
   public boolean isSetUp() throws InvalidInputException {
-    String secret = parameters().getOrDefault(SECRET_ARN_PARAMETER, "");
+    String secretArn = parameters().getOrDefault(SECRET_ARN_PARAMETER, "");
     // Without a secret ARN, the environment still counts as set up if parameter_overrides is a TOML
     // table. "sam deploy --save-params" writes such a table, and drops the parameters that weren't
     // on its command line.
-    return secret.isEmpty() ? isTable(OVERRIDES) : !isExample();
+    return secretArn.isEmpty() ? isTable(OVERRIDES_KEY) : !hasPlaceholderSecret();
   }
 
   /** Returns whether the environment names a stack, a cluster or a secret. */
@@ -129,7 +129,7 @@ public final class SamEnvironment {
   }
 
   /** Returns whether the environment still has the placeholder secret ARN from the sample file. */
-  public boolean isExample() throws InvalidInputException {
+  public boolean hasPlaceholderSecret() throws InvalidInputException {
     return parameters()
         .getOrDefault(SECRET_ARN_PARAMETER, "")
         .matches(".*:123456789012:secret:.*-AbCdEf");
@@ -144,7 +144,8 @@ public final class SamEnvironment {
     if (isSetUp()) {
       return secretArn().flatMap(Arn::accountId);
     }
-    return Stream.of(setting("role_arn").orElse(""), parameters().getOrDefault(BOUNDARY, ""))
+    return Stream.of(
+            setting("role_arn").orElse(""), parameters().getOrDefault(BOUNDARY_ARN_PARAMETER, ""))
         .flatMap(arn -> Arn.tryFromString(arn).flatMap(Arn::accountId).stream())
         .filter(account -> !account.equals("aws"))
         .findFirst();
@@ -173,7 +174,7 @@ public final class SamEnvironment {
 
   /** Returns a setting of {@code sam deploy}, such as {@code region}. */
   public Optional<String> setting(String key) {
-    return value(key).map(tokens -> tokens.getFirst().text()).filter(text -> !text.isEmpty());
+    return valueTokens(key).map(tokens -> tokens.getFirst().text()).filter(text -> !text.isEmpty());
   }
 
   /**
@@ -187,13 +188,13 @@ public final class SamEnvironment {
         .toList();
   }
 
-  public Optional<List<Token>> value(String key) {
-    return toml.value(path(key));
+  public Optional<List<Token>> valueTokens(String key) {
+    return toml.value(settingPath(key));
   }
 
   /** Returns a setting's value as it is written in the file. */
-  Optional<String> source(String key) {
-    return value(key).map(toml::source);
+  Optional<String> rawSetting(String key) {
+    return valueTokens(key).map(toml::sourceOf);
   }
 
   /**
@@ -201,7 +202,7 @@ public final class SamEnvironment {
    * and tags.
    */
   public boolean isTable(String key) {
-    return !toml.keys(path(key)).isEmpty();
+    return !toml.keys(settingPath(key)).isEmpty();
   }
 
   /**
@@ -215,15 +216,15 @@ public final class SamEnvironment {
         .orElse("deploy");
   }
 
-  private List<String> path(String key) {
-    return path(tableOf(key), key);
+  private List<String> settingPath(String key) {
+    return settingPath(tableOf(key), key);
   }
 
   private List<String> parameterPath(String name) {
-    return Stream.concat(path(OVERRIDES).stream(), Stream.of(name)).toList();
+    return Stream.concat(settingPath(OVERRIDES_KEY).stream(), Stream.of(name)).toList();
   }
 
-  private List<String> path(String command, String key) {
+  private List<String> settingPath(String command, String key) {
     return List.of(environmentName, command, "parameters", key);
   }
 
@@ -232,17 +233,17 @@ public final class SamEnvironment {
    * if a name is repeated.
    */
   public Map<String, String> parameters() throws InvalidInputException {
-    Map<String, String> all = new HashMap<>();
-    for (Token string : overrides()) {
-      PARAMETER
-          .matcher(string.text())
+    Map<String, String> valuesByName = new HashMap<>();
+    for (Token stringToken : overrideTokens()) {
+      PARAMETER_PATTERN
+          .matcher(stringToken.text())
           .results()
-          .forEach(found -> all.put(found.group(1), unquote(found.group(2))));
+          .forEach(match -> valuesByName.put(match.group(1), unquote(match.group(2))));
     }
-    for (String name : toml.keys(path(OVERRIDES))) {
-      all.put(name, tableParameter(name));
+    for (String name : toml.keys(settingPath(OVERRIDES_KEY))) {
+      valuesByName.put(name, tableParameter(name));
     }
-    return all;
+    return valuesByName;
   }
 
   private String tableParameter(String name) throws InvalidInputException {
@@ -260,11 +261,11 @@ public final class SamEnvironment {
     return text.replaceAll("^([\"'])(.*)\\1$", "$2");
   }
 
-  private List<Token> overrides() throws InvalidInputException {
-    List<Token> tokens = value(OVERRIDES).orElse(List.of());
+  private List<Token> overrideTokens() throws InvalidInputException {
+    List<Token> tokens = valueTokens(OVERRIDES_KEY).orElse(List.of());
     for (Token token : tokens) {
       if (!"s[,]".contains(token.kind()) || token.text().startsWith("file://")) {
-        throw toml.invalid(token.start(), "must list the parameters as \"Name=value\"");
+        throw toml.lineError(token.start(), "must list the parameters as \"Name=value\"");
       }
     }
     return tokens.stream().filter(token -> token.kind().equals("s")).toList();
@@ -278,10 +279,10 @@ public final class SamEnvironment {
     if (setting(key).isPresent()) {
       return this;
     }
-    Optional<List<Token>> empty = value(key);
-    return empty.isPresent()
-        ? replace(empty.get().getFirst(), text)
-        : with(toml.add(path("global", key), Toml.quote(text)));
+    Optional<List<Token>> blankValueTokens = valueTokens(key);
+    return blankValueTokens.isPresent()
+        ? withReplacedString(blankValueTokens.get().getFirst(), text)
+        : withToml(toml.withNewKey(settingPath("global", key), Toml.quote(text)));
   }
 
   /**
@@ -290,22 +291,24 @@ public final class SamEnvironment {
    * @param source the value in TOML syntax, so a string must include its quotes
    */
   public SamEnvironment withRawSetting(String key, String source) throws InvalidInputException {
-    return with(toml.set(path(key), source));
+    return withToml(toml.withValue(settingPath(key), source));
   }
 
   /**
    * Returns a copy that has another environment's value for this setting, in the same table (global
    * or deploy) as in that environment.
    */
-  public SamEnvironment withCopyOf(String key, SamEnvironment other) throws InvalidInputException {
-    return with(toml.set(path(other.tableOf(key), key), other.source(key).orElseThrow()));
+  public SamEnvironment withSettingFrom(String key, SamEnvironment other)
+      throws InvalidInputException {
+    return withToml(
+        toml.withValue(settingPath(other.tableOf(key), key), other.rawSetting(key).orElseThrow()));
   }
 
   /** Adds the {@code version} key if it is missing, because SAM requires it. */
-  public SamEnvironment withVersion() throws InvalidInputException {
+  public SamEnvironment withVersionKey() throws InvalidInputException {
     return toml.value(List.of("version")).isPresent()
         ? this
-        : with(toml.replace(0, 0, "version = 0.1" + toml.lineBreak()));
+        : withToml(toml.withReplacedRange(0, 0, "version = 0.1" + toml.lineBreak()));
   }
 
   /**
@@ -316,64 +319,72 @@ public final class SamEnvironment {
     if (value.equals(parameters().get(name))) {
       return this;
     }
-    if (isTable(OVERRIDES)) {
-      return with(toml.set(parameterPath(name), Toml.quote(unquote(value))));
+    if (isTable(OVERRIDES_KEY)) {
+      return withToml(toml.withValue(parameterPath(name), Toml.quote(unquote(value))));
     }
-    for (Token string : overrides().reversed()) {
-      String text = string.text();
-      for (MatchResult found : PARAMETER.matcher(text).results().toList().reversed()) {
-        if (found.group(1).equals(name)) {
-          return replace(
-              string, text.substring(0, found.start(2)) + value + text.substring(found.end(2)));
+    for (Token stringToken : overrideTokens().reversed()) {
+      String text = stringToken.text();
+      for (MatchResult match : PARAMETER_PATTERN.matcher(text).results().toList().reversed()) {
+        if (match.group(1).equals(name)) {
+          return withReplacedString(
+              stringToken,
+              text.substring(0, match.start(2)) + value + text.substring(match.end(2)));
         }
       }
     }
-    return value(OVERRIDES).isPresent()
-        ? append(name, value)
-        : withRawSetting(OVERRIDES, "[" + toml.lineBreak() + "]").append(name, value);
+    return valueTokens(OVERRIDES_KEY).isPresent()
+        ? withAppendedParameter(name, value)
+        : withRawSetting(OVERRIDES_KEY, "[" + toml.lineBreak() + "]")
+            .withAppendedParameter(name, value);
   }
 
-  private SamEnvironment append(String name, String value) throws InvalidInputException {
-    List<Token> tokens = value(OVERRIDES).orElseThrow();
-    Token last = tokens.getLast();
+  private SamEnvironment withAppendedParameter(String name, String value)
+      throws InvalidInputException {
+    List<Token> tokens = valueTokens(OVERRIDES_KEY).orElseThrow();
+    Token lastToken = tokens.getLast();
     if (tokens.size() == 1) {
       // Match the existing syntax, because SAM can't mix Name=value and ParameterKey= in one
       // string. SAM ignores a line break at the end, but would add it to the last value if more
       // followed.
-      return replace(
-          last,
-          last.text().stripTrailing()
-              + (last.text().contains("ParameterKey=")
+      return withReplacedString(
+          lastToken,
+          lastToken.text().stripTrailing()
+              + (lastToken.text().contains("ParameterKey=")
                   ? " ParameterKey=%s,ParameterValue=%s".formatted(name, value)
                   : " %s=%s".formatted(name, value)));
     }
-    Token before = tokens.get(tokens.size() - 2);
+    Token previousToken = tokens.get(tokens.size() - 2);
     String line = "  " + Toml.quote(name + "=" + value) + "," + toml.lineBreak();
-    String comma = "[,".contains(before.kind()) ? "" : ",";
-    String comments = text().substring(before.end(), last.start());
-    return with(
-        toml.replace(/* start= */ before.end(), /* end= */ last.start(), comma + comments + line));
+    String comma = "[,".contains(previousToken.kind()) ? "" : ",";
+    String comments = fileText().substring(previousToken.end(), lastToken.start());
+    return withToml(
+        toml.withReplacedRange(
+            /* start= */ previousToken.end(),
+            /* end= */ lastToken.start(),
+            comma + comments + line));
   }
 
-  private SamEnvironment replace(Token string, String text) throws InvalidInputException {
-    return with(toml.replace(string.start(), string.end(), Toml.quote(text)));
+  private SamEnvironment withReplacedString(Token stringToken, String text)
+      throws InvalidInputException {
+    return withToml(
+        toml.withReplacedRange(stringToken.start(), stringToken.end(), Toml.quote(text)));
   }
 
-  private SamEnvironment with(Toml changed) {
-    return new SamEnvironment(file, changed, environmentName);
+  private SamEnvironment withToml(Toml editedToml) {
+    return new SamEnvironment(file, editedToml, environmentName);
   }
 
   /** Replaces the file atomically, so that a full disk can't truncate it. */
-  public void write() throws IOException {
+  public void writeFile() throws IOException {
     Path target = file.toRealPath();
-    Path copy =
+    Path tempFile =
         target.resolveSibling(target.getFileName() + ".new-" + ProcessHandle.current().pid());
     try {
-      Files.copy(target, copy, StandardCopyOption.COPY_ATTRIBUTES);
-      Files.writeString(copy, text());
-      Files.move(copy, target, StandardCopyOption.ATOMIC_MOVE);
+      Files.copy(target, tempFile, StandardCopyOption.COPY_ATTRIBUTES);
+      Files.writeString(tempFile, fileText());
+      Files.move(tempFile, target, StandardCopyOption.ATOMIC_MOVE);
     } finally {
-      Files.deleteIfExists(copy);
+      Files.deleteIfExists(tempFile);
     }
   }
 }

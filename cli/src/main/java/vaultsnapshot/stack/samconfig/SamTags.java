@@ -17,18 +17,19 @@ public final class SamTags {
 
   private SamTags() {}
 
-  public static Map<String, String> of(SamEnvironment environment) throws InvalidInputException {
+  public static Map<String, String> parseTags(SamEnvironment environment)
+      throws InvalidInputException {
     // Reject tags that are a TOML table. SAM can't read them either, although its own --save-params
     // writes them that way.
     if (environment.isTable(KEY)) {
-      throw unreadable(environment);
+      throw unreadableTagsError(environment);
     }
     Map<String, String> tags = new LinkedHashMap<>();
-    for (Token token : environment.value(KEY).orElse(List.of())) {
+    for (Token token : environment.valueTokens(KEY).orElse(List.of())) {
       if (token.kind().equals("s")) {
-        tags.putAll(parse(token.text()).orElseThrow(() -> unreadable(environment)));
+        tags.putAll(parse(token.text()).orElseThrow(() -> unreadableTagsError(environment)));
       } else if (!"[,]".contains(token.kind())) {
-        throw unreadable(environment);
+        throw unreadableTagsError(environment);
       }
     }
     return tags;
@@ -37,22 +38,24 @@ public final class SamTags {
   private static Optional<Map<String, String>> parse(String text) {
     // Treat a string with exactly one "=" as a single tag. As in SAM, it may then contain spaces
     // without quotes.
-    String[] single = text.split("=", -1);
-    if (single.length == 2) {
-      return Optional.of(Map.of(plain(single[0]), plain(single[1])));
+    String[] keyAndValue = text.split("=", -1);
+    if (keyAndValue.length == 2) {
+      return Optional.of(
+          Map.of(unquoteAndUnescape(keyAndValue[0]), unquoteAndUnescape(keyAndValue[1])));
     }
     Map<String, String> tags = new LinkedHashMap<>();
     PAIR.matcher(text)
         .results()
-        .forEach(pair -> tags.put(plain(pair.group(1)), plain(pair.group(2))));
+        .forEach(
+            pair -> tags.put(unquoteAndUnescape(pair.group(1)), unquoteAndUnescape(pair.group(2))));
     return PAIR.matcher(text).replaceAll("").isBlank() ? Optional.of(tags) : Optional.empty();
   }
 
-  private static String plain(String text) {
+  private static String unquoteAndUnescape(String text) {
     return SamEnvironment.unquote(text).replace("\\ ", " ");
   }
 
-  private static InvalidInputException unreadable(SamEnvironment environment) {
+  private static InvalidInputException unreadableTagsError(SamEnvironment environment) {
     return new InvalidInputException(
         environment.file().toString(),
         "the tags of [%s] can't be read. Write them as a list, such as: tags = [\"team=platform\", \"cost center=42\"]"

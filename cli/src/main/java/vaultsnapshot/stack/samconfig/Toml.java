@@ -74,7 +74,7 @@ public final class Toml {
     }
   }
 
-  private final String name;
+  private final String fileName;
   private final String text;
   private final Map<List<String>, List<Token>> values = new LinkedHashMap<>();
 
@@ -87,10 +87,10 @@ public final class Toml {
   /**
    * Parses a TOML document.
    *
-   * @param name the file's name, for error messages
+   * @param fileName the file's name, for error messages
    */
-  public Toml(String name, String text) throws InvalidInputException {
-    this.name = name;
+  public Toml(String fileName, String text) throws InvalidInputException {
+    this.fileName = fileName;
     this.text = text;
 
     List<String> table = List.of();
@@ -113,25 +113,25 @@ public final class Toml {
   /** Reads the tokens up to the next line break that is outside all brackets. */
   private Statement readStatement(int start) throws InvalidInputException {
     List<Token> tokens = new ArrayList<>();
-    Matcher next = TOKEN.matcher(text);
+    Matcher tokenMatcher = TOKEN.matcher(text);
     int depth = 0;
     int position = start;
     while (position < text.length()) {
-      if (!next.region(position, text.length()).lookingAt()) {
-        throw invalid(position, "has an unexpected character or quote, so it isn't valid TOML");
+      if (!tokenMatcher.region(position, text.length()).lookingAt()) {
+        throw lineError(position, "has an unexpected character or quote, so it isn't valid TOML");
       }
-      boolean isLineBreak = next.group("newline") != null;
+      boolean isLineBreak = tokenMatcher.group("newline") != null;
       if (isLineBreak && depth == 0) {
         break;
       }
-      if (!isLineBreak && next.group("ignored") == null) {
-        tokens.add(new Token(position, next.end(), next.group()));
-        depth += changeOfDepth(next.group());
+      if (!isLineBreak && tokenMatcher.group("ignored") == null) {
+        tokens.add(new Token(position, tokenMatcher.end(), tokenMatcher.group()));
+        depth += changeOfDepth(tokenMatcher.group());
       }
-      position = next.end();
+      position = tokenMatcher.end();
     }
     if (depth != 0) {
-      throw invalid(tokens.getFirst().start(), "has brackets that don't match");
+      throw lineError(tokens.getFirst().start(), "has brackets that don't match");
     }
     return new Statement(List.copyOf(tokens), position);
   }
@@ -146,10 +146,10 @@ public final class Toml {
 
   /** Returns the path of the table that a header begins. */
   private List<String> parseHeader(Statement header) throws InvalidInputException {
-    List<String> table = names(header.tokens()).toList();
+    List<String> table = keyNames(header.tokens()).toList();
     boolean isArrayOfTables = header.kinds().startsWith("[[");
     if (tableEnds.containsKey(table) && !isArrayOfTables) {
-      throw invalid(header.start(), "repeats a table");
+      throw lineError(header.start(), "repeats a table");
     }
     return table;
   }
@@ -161,20 +161,21 @@ public final class Toml {
         "has a syntax error (expected KEY = VALUE, with commas between list items)";
     Matcher missingComma = MISSING_COMMA.matcher(kinds);
     if (missingComma.find()) {
-      throw invalid(tokens.get(missingComma.start()).end(), syntaxError);
+      throw lineError(tokens.get(missingComma.start()).end(), syntaxError);
     }
     if (!PAIR.matcher(kinds).matches()) {
-      throw invalid(pair.start(), syntaxError);
+      throw lineError(pair.start(), syntaxError);
     }
 
-    int sign = kinds.indexOf('=');
-    List<String> path = Stream.concat(table.stream(), names(tokens.subList(0, sign))).toList();
-    if (values.put(path, tokens.subList(sign + 1, tokens.size())) != null) {
-      throw invalid(pair.start(), "repeats a key");
+    int equalsSignIndex = kinds.indexOf('=');
+    List<String> path =
+        Stream.concat(table.stream(), keyNames(tokens.subList(0, equalsSignIndex))).toList();
+    if (values.put(path, tokens.subList(equalsSignIndex + 1, tokens.size())) != null) {
+      throw lineError(pair.start(), "repeats a key");
     }
   }
 
-  private static Stream<String> names(List<Token> key) {
+  private static Stream<String> keyNames(List<Token> key) {
     return key.stream().filter(token -> "sw".contains(token.kind())).map(Token::text);
   }
 
@@ -192,7 +193,7 @@ public final class Toml {
   }
 
   /** Returns the names of the top-level tables. */
-  List<String> topTables() {
+  List<String> topLevelTableNames() {
     return values.keySet().stream()
         .filter(path -> path.size() > 1)
         .map(List::getFirst)
@@ -214,49 +215,50 @@ public final class Toml {
   }
 
   /** Returns a value exactly as it is written. */
-  String source(List<Token> value) {
+  String sourceOf(List<Token> value) {
     return text.substring(value.getFirst().start(), value.getLast().end());
   }
 
   /** Replaces a key's value, or adds the key. */
-  Toml set(List<String> path, String source) throws InvalidInputException {
-    List<Token> old = values.get(path);
-    return old == null
-        ? add(path, source)
-        : replace(old.getFirst().start(), old.getLast().end(), source);
+  Toml withValue(List<String> path, String source) throws InvalidInputException {
+    List<Token> oldTokens = values.get(path);
+    return oldTokens == null
+        ? withNewKey(path, source)
+        : withReplacedRange(oldTokens.getFirst().start(), oldTokens.getLast().end(), source);
   }
 
-  Toml replace(int start, int end, String replacement) throws InvalidInputException {
-    return new Toml(name, text.substring(0, start) + replacement + text.substring(end));
+  Toml withReplacedRange(int start, int end, String replacement) throws InvalidInputException {
+    return new Toml(fileName, text.substring(0, start) + replacement + text.substring(end));
   }
 
   /** Adds a key that isn't there yet, and its table if that is missing too. */
-  Toml add(List<String> path, String source) throws InvalidInputException {
+  Toml withNewKey(List<String> path, String source) throws InvalidInputException {
     List<String> table = path.subList(0, path.size() - 1);
     String line = lineBreak() + path.getLast() + " = " + source;
     Integer end = tableEnds.get(table);
     if (end != null) {
-      return replace(end, end, line);
+      return withReplacedRange(end, end, line);
     }
     String header = "[" + String.join(".", table) + "]";
     for (var other : values.entrySet()) {
       // A dotted key or an inline table may already define the table. A header would repeat it.
       if (isEitherPrefixOfOther(other.getKey(), table)) {
-        throw invalid(other.getValue().getFirst().start(), "must be in a table " + header);
+        throw lineError(other.getValue().getFirst().start(), "must be in a table " + header);
       }
     }
     String gap = lineBreak().repeat(text.endsWith("\n") ? 1 : 2);
-    return replace(text.length(), text.length(), gap + header + line + lineBreak());
+    return withReplacedRange(text.length(), text.length(), gap + header + line + lineBreak());
   }
 
   private static boolean isEitherPrefixOfOther(List<String> one, List<String> other) {
-    int shared = Math.min(one.size(), other.size());
-    return one.subList(0, shared).equals(other.subList(0, shared));
+    int commonLength = Math.min(one.size(), other.size());
+    return one.subList(0, commonLength).equals(other.subList(0, commonLength));
   }
 
-  InvalidInputException invalid(int position, String problem) {
-    long line = text.substring(0, position).chars().filter(letter -> letter == '\n').count() + 1;
+  InvalidInputException lineError(int position, String problem) {
+    long line =
+        text.substring(0, position).chars().filter(character -> character == '\n').count() + 1;
     return new InvalidInputException(
-        name, "line %d %s. Change this line.".formatted(line, problem));
+        fileName, "line %d %s. Change this line.".formatted(line, problem));
   }
 }

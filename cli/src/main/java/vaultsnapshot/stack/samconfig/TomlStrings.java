@@ -31,15 +31,16 @@ final class TomlStrings {
   /** Removes a string's quotes, and resolves its escapes unless the quotes are single ones. */
   static String unquote(String source) {
     boolean isMultiLine = source.startsWith("\"\"\"") || source.startsWith("'''");
-    int quotes = isMultiLine ? 3 : 1;
+    int quoteLength = isMultiLine ? 3 : 1;
     // TOML drops a line break directly after the opening quotes.
-    String inner = source.substring(quotes, source.length() - quotes).replaceFirst("^\r?\n", "");
+    String content =
+        source.substring(quoteLength, source.length() - quoteLength).replaceFirst("^\r?\n", "");
     if (source.startsWith("'")) {
-      return inner;
+      return content;
     }
     return ESCAPE
-        .matcher(inner)
-        .replaceAll(found -> Matcher.quoteReplacement(unescape(found.group(1))));
+        .matcher(content)
+        .replaceAll(match -> Matcher.quoteReplacement(unescape(match.group(1))));
   }
 
   /** Returns the text that the characters after a backslash stand for. */

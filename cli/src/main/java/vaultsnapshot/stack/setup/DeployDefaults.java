@@ -13,27 +13,30 @@ public final class DeployDefaults {
 
   static SamEnvironment addTo(SamEnvironment environment, String region)
       throws InvalidInputException {
-    String stack = SetupRequest.stackNameOrDefault(environment);
+    String stackName = SetupRequest.stackNameOrDefault(environment);
     // Save the Region explicitly. SAM doesn't read AWS_REGION, so it could otherwise deploy to a
     // different Region than the one with the Secrets Manager secret.
-    SamEnvironment config =
+    SamEnvironment editedEnvironment =
         environment
-            .withVersion()
-            .withSettingIfAbsent("stack_name", stack)
+            .withVersionKey()
+            .withSettingIfAbsent("stack_name", stackName)
             .withSettingIfAbsent("region", region);
-    if (config.setting("capabilities").isEmpty()) {
-      config = config.withRawSetting("capabilities", Toml.quote("CAPABILITY_IAM"));
+    if (editedEnvironment.setting("capabilities").isEmpty()) {
+      editedEnvironment =
+          editedEnvironment.withRawSetting("capabilities", Toml.quote("CAPABILITY_IAM"));
     }
     // SAM requires exactly one of s3_bucket and resolve_s3.
-    config =
-        config.withRawSetting("resolve_s3", String.valueOf(config.setting("s3_bucket").isEmpty()));
-    if (!hasOwnPrefix(config)) {
-      config = config.withRawSetting("s3_prefix", Toml.quote(stack));
+    editedEnvironment =
+        editedEnvironment.withRawSetting(
+            "resolve_s3", String.valueOf(editedEnvironment.setting("s3_bucket").isEmpty()));
+    if (!hasUniqueS3Prefix(editedEnvironment)) {
+      editedEnvironment = editedEnvironment.withRawSetting("s3_prefix", Toml.quote(stackName));
     }
-    if (config.setting("template").isEmpty() && config.setting("template_file").isEmpty()) {
-      config = config.withRawSetting("template", Toml.quote(BUILT_TEMPLATE));
+    if (editedEnvironment.setting("template").isEmpty()
+        && editedEnvironment.setting("template_file").isEmpty()) {
+      editedEnvironment = editedEnvironment.withRawSetting("template", Toml.quote(BUILT_TEMPLATE));
     }
-    return config;
+    return editedEnvironment;
   }
 
   /**
@@ -41,10 +44,11 @@ public final class DeployDefaults {
    * prefixes from the sample samconfig.toml don't count as unique, because a stack deployed from
    * another clone of the repository may use them.
    */
-  private static boolean hasOwnPrefix(SamEnvironment environment) throws InvalidInputException {
+  private static boolean hasUniqueS3Prefix(SamEnvironment environment)
+      throws InvalidInputException {
     Optional<String> prefix = environment.setting("s3_prefix");
     return !prefix.orElse("").matches("|vault-snapshot(-staging)?")
-        && environment.setUpEnvironments().stream()
+        && environment.environmentsThatAreSetUp().stream()
             .noneMatch(other -> other.setting("s3_prefix").equals(prefix));
   }
 }

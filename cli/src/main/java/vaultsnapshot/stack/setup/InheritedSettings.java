@@ -16,11 +16,13 @@ import vaultsnapshot.stack.samconfig.Toml.Token;
  * The settings that a new SAM environment inherits from an existing cluster's environment.
  *
  * @param source the existing environment
- * @param copied the values of the inherited settings and parameters, by name
- * @param skipped the names of the settings that aren't copied, grouped by the reason
+ * @param copiedValues the values of the inherited settings and parameters, by name
+ * @param skippedNames the names of the settings that aren't copied, grouped by the reason
  */
 public record InheritedSettings(
-    SamEnvironment source, Map<String, String> copied, Map<Reason, List<String>> skipped) {
+    SamEnvironment source,
+    Map<String, String> copiedValues,
+    Map<Reason, List<String>> skippedNames) {
   /**
    * The settings and parameters that are neither copied nor reported as skipped, because {@code
    * setup} chooses them for each stack or they have no effect on this template.
@@ -31,12 +33,12 @@ public record InheritedSettings(
           "region",
           "resolve_s3",
           "image_repositories",
-          SamEnvironment.OVERRIDES,
+          SamEnvironment.OVERRIDES_KEY,
           "ClusterName",
           "VaultAddr",
           SamEnvironment.SECRET_ARN_PARAMETER);
 
-  private static final Set<String> PORTABLE =
+  private static final Set<String> PORTABLE_SETTINGS =
       Set.of(
           "capabilities",
           "template",
@@ -44,7 +46,7 @@ public record InheritedSettings(
           "confirm_changeset",
           "disable_rollback",
           "fail_on_empty_changeset");
-  private static final Set<String> REGIONAL =
+  private static final Set<String> REGIONAL_SETTINGS =
       Set.of("s3_bucket", "kms_key_id", "notification_arns", "signing_profiles");
 
   /** Why a setting isn't copied. */
@@ -57,33 +59,38 @@ public record InheritedSettings(
   /**
    * Sorts the source's settings into copied and skipped ones.
    *
-   * @param alreadySet the settings and parameters for which the new environment has its own value
+   * @param alreadySetNames the settings and parameters for which the new environment has its own
+   *     value
    */
   static InheritedSettings of(
-      SamEnvironment source, Set<String> alreadySet, boolean sameAccount, boolean sameRegion)
+      SamEnvironment source,
+      Set<String> alreadySetNames,
+      boolean isSameAccount,
+      boolean isSameRegion)
       throws InvalidInputException {
-    Set<String> parameters = source.parameters().keySet();
+    Set<String> parameterNames = source.parameters().keySet();
     InheritedSettings result =
         new InheritedSettings(source, new TreeMap<>(), new EnumMap<>(Reason.class));
     Map<String, String> values = customValues(source);
-    values.keySet().removeAll(alreadySet);
+    values.keySet().removeAll(alreadySetNames);
     values.forEach((name, value) -> {
       if (name.equals("s3_prefix")
-          || (parameters.contains(name) && !name.equals(SamEnvironment.BOUNDARY))) {
+          || (parameterNames.contains(name)
+              && !name.equals(SamEnvironment.BOUNDARY_ARN_PARAMETER))) {
         result.skip(name, Reason.PER_CLUSTER);
-      } else if (!sameAccount && !PORTABLE.contains(name)) {
+      } else if (!isSameAccount && !PORTABLE_SETTINGS.contains(name)) {
         result.skip(name, Reason.OTHER_ACCOUNT);
-      } else if (!sameRegion && REGIONAL.contains(name)) {
+      } else if (!isSameRegion && REGIONAL_SETTINGS.contains(name)) {
         result.skip(name, Reason.OTHER_REGION);
       } else {
-        result.copied.put(name, value);
+        result.copiedValues.put(name, value);
       }
     });
     return result;
   }
 
   private void skip(String name, Reason reason) {
-    skipped.computeIfAbsent(reason, _ -> new ArrayList<>()).add(name);
+    skippedNames.computeIfAbsent(reason, _ -> new ArrayList<>()).add(name);
   }
 
   /**
@@ -93,7 +100,9 @@ public record InheritedSettings(
   private static Map<String, String> customValues(SamEnvironment source)
       throws InvalidInputException {
     Map<String, String> values = new TreeMap<>(source.parameters());
-    values.entrySet().removeIf(each -> each.getValue().equals(TemplateDefaults.of(each.getKey())));
+    values
+        .entrySet()
+        .removeIf(entry -> entry.getValue().equals(TemplateDefaults.defaultValue(entry.getKey())));
     Map<String, String> defaults =
         Map.of(
             "capabilities",
@@ -112,14 +121,14 @@ public record InheritedSettings(
                 .formatted(name, source.environmentName()));
       }
       if (source.setting(name).filter(value -> !value.equals(defaults.get(name))).isPresent()) {
-        values.put(name, withoutComments(source.value(name).orElseThrow()));
+        values.put(name, sourceWithoutComments(source.valueTokens(name).orElseThrow()));
       }
     }
     values.keySet().removeAll(NEVER_INHERITED);
     return values;
   }
 
-  private static String withoutComments(List<Token> value) {
+  private static String sourceWithoutComments(List<Token> value) {
     return value.stream()
         .map(token -> token.kind().equals(",") ? ", " : token.source())
         .collect(Collectors.joining())
@@ -128,11 +137,11 @@ public record InheritedSettings(
 
   SamEnvironment applyTo(SamEnvironment target) throws InvalidInputException {
     SamEnvironment environment = target;
-    for (Map.Entry<String, String> each : copied.entrySet()) {
+    for (Map.Entry<String, String> entry : copiedValues.entrySet()) {
       environment =
-          each.getKey().equals(SamEnvironment.BOUNDARY)
-              ? environment.withParameter(SamEnvironment.BOUNDARY, each.getValue())
-              : environment.withCopyOf(each.getKey(), source);
+          entry.getKey().equals(SamEnvironment.BOUNDARY_ARN_PARAMETER)
+              ? environment.withParameter(SamEnvironment.BOUNDARY_ARN_PARAMETER, entry.getValue())
+              : environment.withSettingFrom(entry.getKey(), source);
     }
     return environment;
   }

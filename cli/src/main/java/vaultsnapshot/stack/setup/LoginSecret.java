@@ -38,7 +38,8 @@ record LoginSecret(AwsAccount account, String id) {
    * Builds the JSON value of the secret from the AppRole credentials and the user's connection
    * settings. It omits the user's TLS client certificate, which is a personal credential.
    */
-  static Secret content(Login.AppRole login, VaultSettings vault, boolean withHeaders) {
+  static Secret buildContent(
+      Login.AppRole login, VaultSettings vaultSettings, boolean includesHeaders) {
     return new Secret(
         Json.of(
                 "role_id",
@@ -46,30 +47,31 @@ record LoginSecret(AwsAccount account, String id) {
                 "secret_id",
                 login.secretId().map(Secret::value),
                 "ca_cert",
-                Optional.of(caCertificatesPem(vault)).filter(pem -> !pem.isEmpty()),
+                Optional.of(caCertificatesPem(vaultSettings)).filter(pem -> !pem.isEmpty()),
                 "tls_server_name",
-                vault.tlsServerName(),
+                vaultSettings.tlsServerName(),
                 "headers",
-                Optional.of(vault.headers().toJson().value()).filter(_ -> withHeaders))
+                Optional.of(vaultSettings.headers().toJson().value()).filter(_ -> includesHeaders))
             .toString());
   }
 
-  private static String caCertificatesPem(VaultSettings vault) {
-    return vault.caCertificates().stream().map(Pem::encode).collect(Collectors.joining());
+  private static String caCertificatesPem(VaultSettings vaultSettings) {
+    return vaultSettings.caCertificates().stream().map(Pem::encode).collect(Collectors.joining());
   }
 
-  static void requireRoomForCaCertificates(VaultSettings vault) throws InvalidInputException {
-    if (caCertificatesPem(vault).length() > MAX_CA_LENGTH) {
+  static void requireRoomForCaCertificates(VaultSettings vaultSettings)
+      throws InvalidInputException {
+    if (caCertificatesPem(vaultSettings).length() > MAX_CA_LENGTH) {
       throw new InvalidInputException(
           "Configuration error",
           "Your %d CA certificates don't fit in a Secrets Manager secret. Set VAULT_CACERT to a file with only the cluster's CA"
-              .formatted(vault.caCertificates().size()));
+              .formatted(vaultSettings.caCertificates().size()));
     }
   }
 
   /** Returns the ARN if the secret exists. */
-  Optional<String> find() throws ExplainedException {
-    Optional<DescribeSecretResponse> found =
+  Optional<String> findArn() throws ExplainedException {
+    Optional<DescribeSecretResponse> description =
         call(
             "DescribeSecret",
             client -> {
@@ -79,21 +81,23 @@ record LoginSecret(AwsAccount account, String id) {
                 return Optional.empty();
               }
             });
-    if (found.map(DescribeSecretResponse::deletedDate).isPresent()) {
+    if (description.map(DescribeSecretResponse::deletedDate).isPresent()) {
       throw new InvalidInputException(
           "Can't use the existing Secrets Manager secret",
           id
               + " is marked for deletion. Nothing was changed. To keep the secret, run 'aws secretsmanager restore-secret'. To delete it permanently so that setup can create a new one, run 'aws secretsmanager delete-secret' with --force-delete-without-recovery. Then run setup again.");
     }
-    return found.map(DescribeSecretResponse::arn);
+    return description.map(DescribeSecretResponse::arn);
   }
 
   /** Reads the secret. Use the result only if {@code problems} stays empty. */
   ClusterSecret read(InputProblems problems) throws ExplainedException {
     String text =
-        SecretStore.text(
-            call("GetSecretValue", client -> client.getSecretValue(get -> get.secretId(id))));
-    return ClusterSecret.read(text, key -> key, problems);
+        SecretStore.secretText(
+            call(
+                "GetSecretValue",
+                client -> client.getSecretValue(request -> request.secretId(id))));
+    return ClusterSecret.parse(text, key -> key, problems);
   }
 
   /** Creates the secret, and returns its ARN. Fails if the secret exists. */
@@ -120,7 +124,7 @@ record LoginSecret(AwsAccount account, String id) {
   private <T> T call(String action, Function<SecretsManagerClient, T> request)
       throws ExplainedException {
     String region = Arn.tryFromString(id).flatMap(Arn::region).orElse(account.region());
-    return new AwsAccount(account.aws(), region, account.profile())
+    return new AwsAccount(account.profileChoice(), region, account.profile())
         .call(SecretsManagerClient.builder(), "secretsmanager:" + action, request);
   }
 }

@@ -15,10 +15,11 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
  * What {@link Setup} will do. The plan contains no credentials.
  *
  * @param environment the cluster's environment in samconfig.toml, before setup changes it
- * @param missing the resources to create. The other resources already exist with the right content
+ * @param missingParts the resources to create. The other resources already exist with the right
+ *     content
  * @param secretArn the ARN of the existing Secrets Manager secret, or empty if it must be created
- * @param parameters the template parameters to add or change in samconfig.toml, except for the ARN
- *     of a secret that doesn't exist yet
+ * @param changedParameters the template parameters to add or change in samconfig.toml, except for
+ *     the ARN of a secret that doesn't exist yet
  * @param addresses the Vault addresses that the function will use
  * @param optionalNodeAddresses the addresses of individual Vault nodes, which the user can choose
  *     to add
@@ -27,22 +28,22 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
  * @param hasSubnets whether the function will run in VPC subnets
  * @param hasHeaders whether the secret has HTTP headers for a gateway in front of Vault, or will be
  *     created with the user's headers
- * @param unverifiedServer the Vault address whose certificate the existing secret's CAs don't
+ * @param unverifiedAddress the Vault address whose certificate the existing secret's CAs don't
  *     verify
  */
 public record SetupPlan(
     SetupRequest request,
     SamEnvironment environment,
     DeployTarget target,
-    Set<Part> missing,
+    Set<Part> missingParts,
     Optional<String> secretArn,
-    Map<String, String> parameters,
+    Map<String, String> changedParameters,
     List<URI> addresses,
     List<URI> optionalNodeAddresses,
     Map<URI, String> addressesOfOtherEnvironments,
     boolean hasSubnets,
     boolean hasHeaders,
-    Optional<URI> unverifiedServer) {
+    Optional<URI> unverifiedAddress) {
   /**
    * The resources that the backup function needs to authenticate to Vault: an ACL policy, the
    * AppRole auth method, a role, and the Secrets Manager secret with the role's credentials.
@@ -67,35 +68,37 @@ public record SetupPlan(
    * Returns whether this run ties the cluster to an AWS account, by creating the Secrets Manager
    * secret or by writing a new secret ARN to samconfig.toml.
    */
-  public boolean choosesAccount() {
-    return secretArn.isEmpty() || parameters.containsKey(SamEnvironment.SECRET_ARN_PARAMETER);
+  public boolean tiesClusterToAccount() {
+    return secretArn.isEmpty()
+        || changedParameters.containsKey(SamEnvironment.SECRET_ARN_PARAMETER);
   }
 
   public boolean changesNothing() {
-    return missing.isEmpty() && parameters.isEmpty();
+    return missingParts.isEmpty() && changedParameters.isEmpty();
   }
 
   /**
    * Returns a copy of this plan that appends the individual nodes' addresses to the VaultAddr
    * parameter.
    */
-  public SetupPlan withNodes() {
-    List<URI> all = Stream.concat(addresses.stream(), optionalNodeAddresses.stream()).toList();
-    Map<String, String> changed = new LinkedHashMap<>(parameters);
-    changed.put("VaultAddr", join(all));
+  public SetupPlan withNodeAddresses() {
+    List<URI> allAddresses =
+        Stream.concat(addresses.stream(), optionalNodeAddresses.stream()).toList();
+    Map<String, String> newParameters = new LinkedHashMap<>(changedParameters);
+    newParameters.put("VaultAddr", joinAddresses(allAddresses));
     return new SetupPlan(
         request,
         environment,
         target,
-        missing,
+        missingParts,
         secretArn,
-        changed,
-        all,
+        newParameters,
+        allAddresses,
         List.of(),
         addressesOfOtherEnvironments,
         hasSubnets,
         hasHeaders,
-        unverifiedServer);
+        unverifiedAddress);
   }
 
   /**
@@ -106,18 +109,18 @@ public record SetupPlan(
         request,
         environment,
         target,
-        missing,
+        missingParts,
         secretArn,
-        parameters,
+        changedParameters,
         addresses,
         optionalNodeAddresses,
         addressesOfOtherEnvironments,
         hasSubnets,
         true,
-        unverifiedServer);
+        unverifiedAddress);
   }
 
-  public static String join(List<URI> addresses) {
+  public static String joinAddresses(List<URI> addresses) {
     return addresses.stream().map(URI::toString).collect(Collectors.joining(","));
   }
 }

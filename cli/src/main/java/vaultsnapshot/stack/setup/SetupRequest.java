@@ -12,52 +12,57 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
 /**
  * The user's arguments to {@code setup}.
  *
- * @param role the name of the AppRole and of its policy
+ * @param roleName the name of the AppRole and of its policy
  * @param parameters additional template parameters to write to samconfig.toml
  */
 public record SetupRequest(
     String cluster,
-    String role,
-    Path file,
-    Optional<String> environment,
+    String roleName,
+    Path samConfigFile,
+    Optional<String> environmentName,
     Map<String, String> parameters) {
   /**
    * Reads samconfig.toml, and returns this cluster's existing SAM environment, or a new one for it.
    * Fails rather than return an environment that belongs to another cluster.
    */
-  public SamEnvironment readConfig() throws IOException {
-    SamEnvironment first = SamEnvironment.read(file);
-    List<String> own = new ArrayList<>();
-    for (SamEnvironment used : first.setUpEnvironments()) {
-      if (used.isTable(SamEnvironment.OVERRIDES)
-          && !used.parameters()
+  public SamEnvironment readEnvironment() throws IOException {
+    SamEnvironment defaultEnvironment = SamEnvironment.read(samConfigFile);
+    List<String> matchingNames = new ArrayList<>();
+    for (SamEnvironment candidate : defaultEnvironment.environmentsThatAreSetUp()) {
+      if (candidate.isTable(SamEnvironment.OVERRIDES_KEY)
+          && !candidate
+              .parameters()
               .keySet()
               .containsAll(List.of("ClusterName", SamEnvironment.SECRET_ARN_PARAMETER))) {
         throw new InvalidInputException(
-            file.toString(),
+            samConfigFile.toString(),
             "the SAM environment [%s] lacks ClusterName or CredentialsSecretArn. Add them to its parameter_overrides; 'vault-snapshot check' shows the deployed values. They may have been removed by 'sam deploy --save-params', which keeps only the parameters on its command line."
-                .formatted(used.environmentName()));
+                .formatted(candidate.environmentName()));
       }
-      if (cluster.equals(used.parameters().get("ClusterName"))) {
-        own.add(used.environmentName());
+      if (cluster.equals(candidate.parameters().get("ClusterName"))) {
+        matchingNames.add(candidate.environmentName());
       }
     }
-    if (environment.isEmpty() && own.size() > 1) {
+    if (environmentName.isEmpty() && matchingNames.size() > 1) {
       throw new InvalidInputException(
-          file.toString(),
+          samConfigFile.toString(),
           "the environments %s have the same ClusterName. Choose one with --config-env."
-              .formatted(own));
+              .formatted(matchingNames));
     }
-    String fresh = isTaken(first) ? cluster.replace('.', '-') : SamEnvironment.DEFAULT;
-    SamEnvironment config =
-        first.forEnvironment(environment.orElse(own.isEmpty() ? fresh : own.getFirst()));
-    if (!own.contains(config.environmentName()) && isTaken(config)) {
+    String newName =
+        isTaken(defaultEnvironment) ? cluster.replace('.', '-') : SamEnvironment.DEFAULT_NAME;
+    SamEnvironment chosenEnvironment =
+        defaultEnvironment.forEnvironment(
+            environmentName.orElse(matchingNames.isEmpty() ? newName : matchingNames.getFirst()));
+    if (!matchingNames.contains(chosenEnvironment.environmentName())
+        && isTaken(chosenEnvironment)) {
       throw new InvalidInputException(
-          file.toString(),
+          samConfigFile.toString(),
           "the SAM environment [%s] or its stack '%s' belongs to another cluster, whose backups would stop if you reused it. Choose a new environment name with --config-env."
-              .formatted(config.environmentName(), stackNameOrDefault(config)));
+              .formatted(
+                  chosenEnvironment.environmentName(), stackNameOrDefault(chosenEnvironment)));
     }
-    return config;
+    return chosenEnvironment;
   }
 
   /**
@@ -65,13 +70,14 @@ public record SetupRequest(
    * up for a cluster.
    */
   private static boolean isTaken(SamEnvironment environment) throws InvalidInputException {
-    return environment.setUpEnvironments().stream()
-        .anyMatch(used -> stackNameOrDefault(used).equals(stackNameOrDefault(environment)));
+    return environment.environmentsThatAreSetUp().stream()
+        .anyMatch(
+            candidate -> stackNameOrDefault(candidate).equals(stackNameOrDefault(environment)));
   }
 
   static String stackNameOrDefault(SamEnvironment environment) {
     String suffix =
-        environment.environmentName().equals(SamEnvironment.DEFAULT)
+        environment.environmentName().equals(SamEnvironment.DEFAULT_NAME)
             ? ""
             : "-" + environment.environmentName();
     return environment.setting("stack_name").orElse("vault-snapshot" + suffix.replace('_', '-'));

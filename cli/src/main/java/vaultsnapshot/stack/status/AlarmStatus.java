@@ -36,21 +36,23 @@ record AlarmStatus(
   private static final String ALARM_WITHOUT_ACTION = "AuditProblemsAlarm";
 
   Health read() throws ExplainedException {
-    Map<String, String> names = new LinkedHashMap<>();
+    Map<String, String> alarmNames = new LinkedHashMap<>();
     // Show the alarm with the logical ID ClusterTooOldAlarm as TooOldAlarm, which is its name in
     // the alerts and the docs.
     stack
-        .resources("AWS::CloudWatch::Alarm")
-        .forEach((id, name) -> names.put(id.replace("ClusterTooOldAlarm", "TooOldAlarm"), name));
-    if (names.isEmpty()) {
+        .readResourceIds("AWS::CloudWatch::Alarm")
+        .forEach(
+            (id, name) -> alarmNames.put(id.replace("ClusterTooOldAlarm", "TooOldAlarm"), name));
+    if (alarmNames.isEmpty()) {
       throw new ExplainedException("The stack has no alarms. Deploy it again.");
     }
-    Map<String, MetricAlarm> alarms = describe(names.values());
-    MetricAlarm failedEvents = alarms.get(names.getOrDefault("FailedEventsAlarm", ""));
-    boolean runFailed = failedEvents != null && failedEvents.stateValue() == StateValue.ALARM;
+    Map<String, MetricAlarm> alarms = readAlarms(alarmNames.values());
+    MetricAlarm failedEventsAlarm = alarms.get(alarmNames.getOrDefault("FailedEventsAlarm", ""));
+    boolean hasFailedRun =
+        failedEventsAlarm != null && failedEventsAlarm.stateValue() == StateValue.ALARM;
     List<String> states = new ArrayList<>();
     List<HealthProblem> problems = new ArrayList<>();
-    for (Map.Entry<String, String> resource : names.entrySet()) {
+    for (Map.Entry<String, String> resource : alarmNames.entrySet()) {
       String title = resource.getKey();
       MetricAlarm alarm = alarms.get(resource.getValue());
       if (alarm == null) {
@@ -66,7 +68,8 @@ record AlarmStatus(
         states.add(title);
         problems.add(
             new HealthProblem(
-                severity(title), title + " is firing. " + explain(title, alarm, runFailed)));
+                severity(title),
+                title + " is firing. " + firingAdvice(title, alarm, hasFailedRun)));
       }
       if (alarm.alarmActions().isEmpty() && !title.equals(ALARM_WITHOUT_ACTION)) {
         states.add(title + " muted");
@@ -87,7 +90,7 @@ record AlarmStatus(
                         Printable.shellWord(alarm.alarmName()))));
       }
     }
-    List<StackFinding> findings = checkDelivery(names);
+    List<StackFinding> findings = checkDelivery(alarmNames);
     for (StackFinding finding : findings) {
       switch (finding.result()) {
         case FAILED -> states.add("no mail");
@@ -103,14 +106,16 @@ record AlarmStatus(
    * Checks that alerts are delivered: mute rules, the last attempt to publish, and the SNS
    * subscription.
    */
-  private List<StackFinding> checkDelivery(Map<String, String> names) {
-    List<StackFinding> findings = new ArrayList<>(new MuteRules(stack.account()).check(names));
+  private List<StackFinding> checkDelivery(Map<String, String> alarmNames) {
+    List<StackFinding> findings = new ArrayList<>(new MuteRules(stack.account()).check(alarmNames));
     findings.addAll(new AlarmHistory(stack).check());
-    findings.addAll(new AlarmTopicCheck(stack).checkSubscription(/* withAttributes= */ false));
+    findings.addAll(
+        new AlarmTopicCheck(stack).checkSubscription(/* checksUnsubscribeLink= */ false));
     return findings;
   }
 
-  private Map<String, MetricAlarm> describe(Collection<String> names) throws ExplainedException {
+  private Map<String, MetricAlarm> readAlarms(Collection<String> alarmNames)
+      throws ExplainedException {
     return stack
         .account()
         .call(
@@ -118,21 +123,21 @@ record AlarmStatus(
             "cloudwatch:DescribeAlarms",
             cloudWatch ->
                 cloudWatch
-                    .describeAlarmsPaginator(request -> request.alarmNames(names))
+                    .describeAlarmsPaginator(request -> request.alarmNames(alarmNames))
                     .metricAlarms()
                     .stream()
                     .collect(Collectors.toMap(MetricAlarm::alarmName, alarm -> alarm)));
   }
 
-  private String explain(String title, MetricAlarm alarm, boolean runFailed) {
+  private String firingAdvice(String title, MetricAlarm alarm, boolean hasFailedRun) {
     List<LoggedError> errors =
-        logsBehind(title).stream().flatMap(log -> log.findError().stream()).toList();
+        relatedLogs(title).stream().flatMap(log -> log.findError().stream()).toList();
     if (!errors.isEmpty()) {
       return "Fix the logged error. To clear the alarm, see its section in docs/operate/alarms.md.";
     }
     if (stack.isNew(now)
         && Set.of("TooOldAlarm", "AuditMissingAlarm").contains(title)
-        && !runFailed
+        && !hasFailedRun
         && backupLog.findError().isEmpty()) {
       return "This is expected, because the stack is new. Run 'vault-snapshot backup' if you haven't yet. The alarm clears within an hour after that.";
     }
@@ -140,7 +145,7 @@ record AlarmStatus(
   }
 
   /** Returns the logs of the functions whose failure can fire this alarm. */
-  private List<FunctionLog> logsBehind(String title) {
+  private List<FunctionLog> relatedLogs(String title) {
     return switch (title) {
       // TooOldAlarm also fires if the audit function's hourly age check fails.
       case "FailedEventsAlarm", "TooOldAlarm" -> List.of(backupLog, auditLog);
@@ -153,7 +158,7 @@ record AlarmStatus(
     if (lastBackup.state().equals(BucketStatus.NONE_YET)) {
       return Severity.WARNING;
     }
-    boolean failing =
+    boolean isFailure =
         switch (title) {
           case "FailedEventsAlarm" -> true;
           // For a new stack, this alarm is only a warning, because the first backup audit can run
@@ -165,6 +170,6 @@ record AlarmStatus(
               lastBackup.state().equals(Health.UNKNOWN) && stack.hasSchedule() && !stack.isNew(now);
           default -> false;
         };
-    return failing ? Severity.FAILED : Severity.WARNING;
+    return isFailure ? Severity.FAILED : Severity.WARNING;
   }
 }

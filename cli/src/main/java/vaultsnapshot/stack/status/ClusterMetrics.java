@@ -25,7 +25,7 @@ import vaultsnapshot.stack.BackupStack;
 /** A cluster's metrics in CloudWatch. In each of them, a higher value is worse. */
 public record ClusterMetrics(AwsAccount account, String cluster) {
   /** CloudWatch keeps hourly points for this many days. */
-  public static final int KEPT_DAYS = 455;
+  public static final int HOURLY_RETENTION_DAYS = 455;
 
   /**
    * The name of the metric for restore tests. Its value is 0 for a test that passed, and 1 for one
@@ -57,7 +57,7 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
     MetricDatum result =
         MetricDatum.builder()
             .metricName(RESTORE_TEST_FAILED)
-            .dimensions(dimension())
+            .dimensions(clusterDimension())
             .value(passed ? 0.0 : 1.0)
             .build();
     account.call(
@@ -72,39 +72,39 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
    * Returns a metric's newest data point. It finds the last week with data, and then narrows that
    * down to the day, the hour and the minute.
    */
-  Optional<Point> last(String name, Instant now) throws ExplainedException {
-    return last(metric(name), now);
+  Optional<Point> readLastPoint(String name, Instant now) throws ExplainedException {
+    return readLastPoint(metric(name), now);
   }
 
   /** Returns the newest data point of a metric in any namespace. */
-  Optional<Point> last(Metric metric, Instant now) throws ExplainedException {
+  Optional<Point> readLastPoint(Metric metric, Instant now) throws ExplainedException {
     Instant end = now.truncatedTo(ChronoUnit.DAYS).plus(DAY);
-    Instant start = end.minus(Duration.ofDays(KEPT_DAYS));
-    Optional<Point> last = Optional.empty();
+    Instant start = end.minus(Duration.ofDays(HOURLY_RETENTION_DAYS));
+    Optional<Point> lastPoint = Optional.empty();
     for (Duration period : List.of(Duration.ofDays(7), DAY, HOUR, Duration.ofMinutes(1))) {
       if (period.compareTo(HOUR) < 0 && start.plus(MINUTE_POINTS_RETENTION).isBefore(now)) {
         break;
       }
-      List<Point> points = read(metric, start, end, period);
+      List<Point> points = readPoints(metric, start, end, period);
       if (points.isEmpty()) {
         break;
       }
-      last = Optional.of(points.getLast());
+      lastPoint = Optional.of(points.getLast());
       start = points.getLast().time();
       end = start.plus(period);
     }
-    return last;
+    return lastPoint;
   }
 
   /** Returns a point for each period that has data, the oldest first. */
-  List<Point> read(String name, Instant start, Instant end, Duration period)
+  List<Point> readPoints(String name, Instant start, Instant end, Duration period)
       throws ExplainedException {
-    return read(metric(name), start, end, period);
+    return readPoints(metric(name), start, end, period);
   }
 
-  private List<Point> read(Metric metric, Instant start, Instant end, Duration period)
+  private List<Point> readPoints(Metric metric, Instant start, Instant end, Duration period)
       throws ExplainedException {
-    MetricStat highest =
+    MetricStat maximumStat =
         MetricStat.builder()
             .metric(metric)
             .stat("Maximum")
@@ -112,11 +112,12 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
             .build();
     GetMetricDataRequest request =
         GetMetricDataRequest.builder()
-            .metricDataQueries(MetricDataQuery.builder().id("points").metricStat(highest).build())
+            .metricDataQueries(
+                MetricDataQuery.builder().id("points").metricStat(maximumStat).build())
             .startTime(start)
             .endTime(end)
             .build();
-    return points(
+    return collectPoints(
         metric.metricName(),
         account.call(
             CloudWatchClient.builder(),
@@ -128,14 +129,14 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
    * Collects the data points. CloudWatch returns 200 even if reading the metric failed or was
    * denied, so each result's status is checked.
    */
-  static List<Point> points(String name, List<GetMetricDataResponse> pages)
+  static List<Point> collectPoints(String name, List<GetMetricDataResponse> pages)
       throws ExplainedException {
     List<Point> points = new ArrayList<>();
     for (GetMetricDataResponse page : pages) {
       for (MetricDataResult result : page.metricDataResults()) {
-        boolean continues =
+        boolean hasNextPage =
             result.statusCode() == StatusCode.PARTIAL_DATA && page.nextToken() != null;
-        if (result.statusCode() != StatusCode.COMPLETE && !continues) {
+        if (result.statusCode() != StatusCode.COMPLETE && !hasNextPage) {
           throw new ExplainedException(
               "cloudwatch:GetMetricData returned %s for the metric %s. Check your permissions, and try again."
                   .formatted(result.statusCodeAsString(), name));
@@ -153,11 +154,11 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
     return Metric.builder()
         .namespace(Metrics.NAMESPACE)
         .metricName(name)
-        .dimensions(dimension())
+        .dimensions(clusterDimension())
         .build();
   }
 
-  private Dimension dimension() {
-    return Dimension.builder().name(Metrics.CLUSTER).value(cluster).build();
+  private Dimension clusterDimension() {
+    return Dimension.builder().name(Metrics.CLUSTER_DIMENSION).value(cluster).build();
   }
 }

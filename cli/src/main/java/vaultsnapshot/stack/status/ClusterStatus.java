@@ -28,18 +28,18 @@ public record ClusterStatus(
   /** Returns the status of a cluster whose stack is missing or can't be inspected. */
   public static ClusterStatus unknown(
       String cluster, String stack, String region, IOException reason) {
-    Health unknown = Health.unknown(reason);
+    Health unknownHealth = Health.unknown(reason);
     return new ClusterStatus(
         cluster,
         stack,
         region,
         StackVersion.UNKNOWN,
-        unknown,
-        unknown,
-        unknown,
-        unknown,
-        unknown,
-        unknown,
+        unknownHealth,
+        unknownHealth,
+        unknownHealth,
+        unknownHealth,
+        unknownHealth,
+        unknownHealth,
         List.of());
   }
 
@@ -47,12 +47,12 @@ public record ClusterStatus(
    * Returns a copy with this stack version, such as one that the function has just reported. It
    * replaces the version from the last backup audit.
    */
-  public ClusterStatus with(StackVersion reported) {
+  public ClusterStatus withVersion(StackVersion reportedVersion) {
     return new ClusterStatus(
         cluster,
         stack,
         region,
-        reported,
+        reportedVersion,
         lastBackup,
         schedule,
         lastAudit,
@@ -66,7 +66,7 @@ public record ClusterStatus(
    * Returns a copy without the alarm delivery findings that the {@code check} command also reports
    * itself, so that they aren't shown twice.
    */
-  public ClusterStatus withoutStackChecks() {
+  public ClusterStatus withoutDeliveryFindings() {
     return new ClusterStatus(
         cluster,
         stack,
@@ -77,7 +77,7 @@ public record ClusterStatus(
         lastAudit,
         replication,
         restoreTest,
-        alarms.withoutStackChecks(),
+        alarms.withoutDeliveryFindings(),
         stackNotes);
   }
 
@@ -98,9 +98,10 @@ public record ClusterStatus(
   }
 
   public List<String> notes() {
-    Stream<String> unchecked = columns().stream().flatMap(column -> column.notes().stream());
-    Stream<String> ofStack = Stream.concat(stackNotes.stream(), version.advice().stream());
-    return Stream.concat(unchecked, ofStack).distinct().toList();
+    Stream<String> columnNotes = columns().stream().flatMap(column -> column.notes().stream());
+    Stream<String> stackAdvice =
+        Stream.concat(stackNotes.stream(), version.upgradeAdvice().stream());
+    return Stream.concat(columnNotes, stackAdvice).distinct().toList();
   }
 
   public boolean isHealthy() {

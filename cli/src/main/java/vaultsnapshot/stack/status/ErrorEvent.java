@@ -34,7 +34,7 @@ record ErrorEvent(Instant time, String stream, Source source, String message) {
    * How far apart the events about one failure can be. The request ID can't group them, because
    * Lambda's retries, which are at least a minute apart, have the same ID.
    */
-  private static final Duration SAME_FAILURE = Duration.ofSeconds(10);
+  private static final Duration SAME_FAILURE_WINDOW = Duration.ofSeconds(10);
 
   /** Parses a log event. Returns nothing if it reports no failure. */
   static Optional<ErrorEvent> parse(Instant time, String stream, String text) {
@@ -48,14 +48,16 @@ record ErrorEvent(Instant time, String stream, Source source, String message) {
     if (!Json.text(line, "level").orElse("").matches("ERROR|FATAL")) {
       return Optional.empty();
     }
-    Optional<String> own = Json.text(line, "error");
+    Optional<String> functionError = Json.text(line, "error");
     return Optional.of(
-        own.isPresent()
+        functionError.isPresent()
             ? of(
                 time,
                 stream,
                 Source.FUNCTION,
-                own.get().replaceFirst("^(Backup|Bucket|Explained|InvalidInput)Exception: ", ""))
+                functionError
+                    .get()
+                    .replaceFirst("^(Backup|Bucket|Explained|InvalidInput)Exception: ", ""))
             : of(time, stream, Source.RUNTIME, Json.text(line, "message").orElse(text)));
   }
 
@@ -85,13 +87,13 @@ record ErrorEvent(Instant time, String stream, Source source, String message) {
    * Returns the event that best explains the newest failure. After the function has logged its
    * error, the Java runtime and Lambda report the same failure with less detail.
    */
-  static Optional<ErrorEvent> newest(List<ErrorEvent> events) {
+  static Optional<ErrorEvent> bestForNewestFailure(List<ErrorEvent> events) {
     return events.stream()
         .max(Comparator.comparing(ErrorEvent::time))
-        .flatMap(last ->
+        .flatMap(lastEvent ->
             events.stream()
-                .filter(event -> event.stream().equals(last.stream()))
-                .filter(event -> event.time().plus(SAME_FAILURE).isAfter(last.time()))
+                .filter(event -> event.stream().equals(lastEvent.stream()))
+                .filter(event -> event.time().plus(SAME_FAILURE_WINDOW).isAfter(lastEvent.time()))
                 .max(Comparator.comparing(ErrorEvent::source).thenComparing(ErrorEvent::time)));
   }
 }

@@ -18,23 +18,23 @@ record FailedInvocations(BackupStack stack, Instant now) {
    * Returns the likely cause and its fix, if an invocation is known to have failed after {@code
    * since}.
    */
-  Optional<String> explain(Instant since) {
+  Optional<String> findFailureAdvice(Instant since) {
     if (!stack.hasSchedule()) {
       return Optional.empty();
     }
     try {
       String rule =
-          stack.resource(ScheduleStatus.RULE_RESOURCE_TYPE, ScheduleStatus.BACKUP_RULE_ID);
-      Metric failures =
+          stack.readResourceId(ScheduleStatus.RULE_RESOURCE_TYPE, ScheduleStatus.BACKUP_RULE_ID);
+      Metric failureMetric =
           Metric.builder()
               .namespace("AWS/Events")
               .metricName("FailedInvocations")
               .dimensions(Dimension.builder().name("RuleName").value(rule).build())
               .build();
       return ClusterMetrics.of(stack)
-          .last(failures, now)
-          .filter(last -> last.value() > 0 && last.time().isAfter(since))
-          .map(last -> advice(rule, last.time()));
+          .readLastPoint(failureMetric, now)
+          .filter(lastPoint -> lastPoint.value() > 0 && lastPoint.time().isAfter(since))
+          .map(lastPoint -> advice(rule, lastPoint.time()));
     } catch (ExplainedException unreadable) {
       // The backup must stay overdue rather than become unknown. The schedule and restore test
       // columns need the same permissions, and report their lack.
@@ -49,7 +49,7 @@ record FailedInvocations(BackupStack stack, Instant now) {
         .formatted(
             time,
             stack.account().cliOptions(),
-            Printable.shellWord(stack.backupFunction()),
+            Printable.shellWord(stack.backupFunctionName()),
             Printable.shellWord(ruleArn.toString()));
   }
 }

@@ -30,7 +30,7 @@ final class FunctionLog {
    * How long the search requests further pages. Their number is no useful limit, because CloudWatch
    * can return many empty pages before the first match.
    */
-  private static final Duration SEARCH_TIME = Duration.ofSeconds(30);
+  private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(20);
 
@@ -39,30 +39,30 @@ final class FunctionLog {
 
   private final BackupStack stack;
   private final Kind kind;
-  private Instant since;
-  private boolean searched;
+  private Instant searchStart;
+  private boolean wasSearched;
   private Optional<LoggedError> error = Optional.empty();
   private Optional<String> note = Optional.empty();
 
   FunctionLog(BackupStack stack, Kind kind) {
     this.stack = stack;
     this.kind = kind;
-    this.since = stack.createdAt();
+    this.searchStart = stack.createdAt();
   }
 
   /**
    * Excludes the errors before the function's last success. Call this before {@link #findError}.
    */
   void ignoreErrorsBefore(Instant time) {
-    if (time.isAfter(since)) {
-      since = time;
+    if (time.isAfter(searchStart)) {
+      searchStart = time;
     }
   }
 
   /** Returns the newest error, or nothing if the log has none or can't be read. */
   Optional<LoggedError> findError() {
-    if (!searched) {
-      searched = true;
+    if (!wasSearched) {
+      wasSearched = true;
       try {
         error = search();
       } catch (ExplainedException failure) {
@@ -76,18 +76,19 @@ final class FunctionLog {
    * Adds the result of the search, if there was one, to the function's status column. A failed
    * search is only a note, so that it doesn't affect the exit code.
    */
-  Health addTo(Health column) {
+  Health addSearchResultTo(Health column) {
     List<StackFinding> findings = new ArrayList<>(column.findings());
     note.ifPresent(text -> findings.add(new StackFinding(Result.NOTE, "log", text)));
     return new Health(column.state(), column.time(), column.directProblems(), findings, error);
   }
 
   private Optional<LoggedError> search() throws ExplainedException {
-    String group = stack.resources("AWS::Logs::LogGroup").get("Logs");
+    String group = stack.readResourceIds("AWS::Logs::LogGroup").get("Logs");
     if (group == null) {
       return Optional.empty();
     }
-    String function = kind == Kind.BACKUP ? stack.backupFunction() : stack.auditFunction();
+    String function =
+        kind == Kind.BACKUP ? stack.backupFunctionName() : stack.readAuditFunctionName();
     try {
       return stack
           .account()
@@ -99,7 +100,7 @@ final class FunctionLog {
       if (!(failure.getCause() instanceof ResourceNotFoundException)) {
         throw failure;
       }
-      note = Optional.of(howToRecreate(group));
+      note = Optional.of(recreateGroupAdvice(group));
       return Optional.empty();
     }
   }
@@ -108,7 +109,7 @@ final class FunctionLog {
    * Returns the advice for a deleted log group. Neither the functions' roles nor a deployment
    * recreate it.
    */
-  private String howToRecreate(String group) {
+  private String recreateGroupAdvice(String group) {
     String options =
         stack.account().cliOptions() + " --log-group-name " + Printable.shellWord(group);
     return "The stack's log group was deleted. The functions publish their metrics through it, so alarms can fire although backups work, or miss a problem. To recreate it, run: aws logs create-log-group %1$s && aws logs put-retention-policy %1$s --retention-in-days %2$d"
@@ -122,12 +123,12 @@ final class FunctionLog {
         FilterLogEventsRequest.builder()
             .logGroupName(group)
             .filterPattern(ErrorEvent.FILTER_PATTERN)
-            .startTime(since.toEpochMilli())
+            .startTime(searchStart.toEpochMilli())
             .startFromHead(false)
             .overrideConfiguration(limits -> limits.apiCallTimeout(PAGE_TIMEOUT));
     List<ErrorEvent> events = new ArrayList<>();
     FilterLogEventsResponse page;
-    Instant deadline = Instant.now().plus(SEARCH_TIME);
+    Instant deadline = Instant.now().plus(SEARCH_TIMEOUT);
     // A page can be empty although more follow. Only a missing token ends the results.
     do {
       page = logs.filterLogEvents(request.build());
@@ -141,14 +142,14 @@ final class FunctionLog {
       }
       request.nextToken(page.nextToken());
     } while (page.nextToken() != null && Instant.now().isBefore(deadline));
-    boolean complete = page.nextToken() == null;
-    if (!complete) {
+    boolean isComplete = page.nextToken() == null;
+    if (!isComplete) {
       note =
           Optional.of(
               "Only part of the log group %s was searched for errors. See \"Read the log\" in docs/operate/alarms.md."
                   .formatted(group));
     }
-    return ErrorEvent.newest(events)
-        .map(event -> new LoggedError(event.time(), event.message(), complete));
+    return ErrorEvent.bestForNewestFailure(events)
+        .map(event -> new LoggedError(event.time(), event.message(), isComplete));
   }
 }

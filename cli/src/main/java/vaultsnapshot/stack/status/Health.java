@@ -67,7 +67,7 @@ public record Health(
    * Reads one status column. If that fails, returns the state "unknown" instead of throwing, so
    * that the other columns are still shown.
    */
-  static Health read(Task<Health> reader) throws InterruptedException {
+  static Health readOrUnknown(Task<Health> reader) throws InterruptedException {
     try {
       return reader.run();
     } catch (IOException failure) {
@@ -107,7 +107,7 @@ public record Health(
    * Returns a copy without the alarm delivery findings that the {@code check} command also reports
    * itself, so that they aren't shown twice.
    */
-  Health withoutStackChecks() {
+  Health withoutDeliveryFindings() {
     return new Health(
         state,
         time,

@@ -29,27 +29,30 @@ public record HealthHistory(String cluster, String maxAgeHours, List<Day> days, 
   /** The worst result of one day's backups, of its audits and of its restore tests. */
   public record Day(LocalDate date, Result backups, Result audits, Result restoreTests) {}
 
-  /** Reads the history from the day {@code first} through today. */
-  public static HealthHistory read(BackupStack stack, LocalDate first, Instant now)
+  /** Reads the history from the day {@code firstDay} through today. */
+  public static HealthHistory read(BackupStack stack, LocalDate firstDay, Instant now)
       throws ExplainedException {
     stack.requireUsable();
     ClusterMetrics metrics = ClusterMetrics.of(stack);
-    Instant start = startOf(first);
+    Instant start = startOf(firstDay);
     LocalDate tomorrow = LocalDate.ofInstant(now, ZoneOffset.UTC).plusDays(1);
     Instant end = startOf(tomorrow);
     // Read hourly data points, because CloudWatch keeps no finer resolution beyond 63 days.
-    List<Point> ages = metrics.read(Metrics.AGE, start, end, ClusterMetrics.HOUR);
-    List<Gap> gaps = Gap.find(ages, stack.maxAge(), start, now);
-    List<Gap> silences = Gap.withoutData(ages, start, now);
-    Map<LocalDate, Result> backups = byDay(ages, stack.maxAge().toSeconds());
+    List<Point> ages =
+        metrics.readPoints(Metrics.NEWEST_AGE_SECONDS, start, end, ClusterMetrics.HOUR);
+    List<Gap> gaps = Gap.find(ages, stack.maxSnapshotAge(), start, now);
+    List<Gap> noDataGaps = Gap.noDataGaps(ages, start, now);
+    Map<LocalDate, Result> backups = resultsByDay(ages, stack.maxSnapshotAge().toSeconds());
     Map<LocalDate, Result> audits =
-        byDay(metrics.read(Metrics.AUDIT_PROBLEMS, start, end, ClusterMetrics.DAY), 0);
+        resultsByDay(metrics.readPoints(Metrics.AUDIT_PROBLEMS, start, end, ClusterMetrics.DAY), 0);
     Map<LocalDate, Result> tests =
-        byDay(metrics.read(ClusterMetrics.RESTORE_TEST_FAILED, start, end, ClusterMetrics.DAY), 0);
+        resultsByDay(
+            metrics.readPoints(ClusterMetrics.RESTORE_TEST_FAILED, start, end, ClusterMetrics.DAY),
+            0);
     List<Day> days = new ArrayList<>();
-    for (LocalDate date : first.datesUntil(tomorrow).toList()) {
+    for (LocalDate date : firstDay.datesUntil(tomorrow).toList()) {
       Result backup = backups.getOrDefault(date, Result.NO_DATA);
-      if (backup == Result.GOOD && overlaps(silences, date)) {
+      if (backup == Result.GOOD && overlaps(noDataGaps, date)) {
         backup = Result.NO_DATA;
       }
       days.add(
@@ -67,7 +70,7 @@ public record HealthHistory(String cluster, String maxAgeHours, List<Day> days, 
     return gaps.isEmpty() && days.stream().anyMatch(day -> day.backups() == Result.GOOD);
   }
 
-  private static Map<LocalDate, Result> byDay(List<Point> points, long highestGoodValue) {
+  private static Map<LocalDate, Result> resultsByDay(List<Point> points, long highestGoodValue) {
     Map<LocalDate, Result> results = new HashMap<>();
     for (Point point : points) {
       LocalDate date = LocalDate.ofInstant(point.time(), ZoneOffset.UTC);

@@ -21,30 +21,31 @@ import vaultsnapshot.stack.check.StackCheck.StackFinding;
  * request, because an alarm's description doesn't show them.
  */
 record MuteRules(AwsAccount account) {
-  private static final String CHECK = "mute rules";
+  private static final String CHECK_NAME = "mute rules";
 
   /**
    * Matches the error for an API operation that the endpoint doesn't support. AWS uses the error
    * code UnknownOperationException, while LocalStack says so only in the message.
    */
-  private static final Pattern UNKNOWN_REQUEST = Pattern.compile("(?i)unknown ?operation");
+  private static final Pattern UNKNOWN_OPERATION_PATTERN =
+      Pattern.compile("(?i)unknown ?operation");
 
   /**
    * Returns a finding for each active mute rule that applies to one of the alarms.
    *
-   * @param alarms the alarms' CloudWatch names, by the short names shown to the user, such as
-   *     TooOldAlarm
+   * @param alarmNamesByTitle the alarms' CloudWatch names, by the short names shown to the user,
+   *     such as TooOldAlarm
    */
-  List<StackFinding> check(Map<String, String> alarms) {
+  List<StackFinding> check(Map<String, String> alarmNamesByTitle) {
     try {
       return account.call(
           CloudWatchClient.builder(),
           "cloudwatch:ListAlarmMuteRules",
-          cloudWatch -> find(cloudWatch, alarms));
+          cloudWatch -> findingsForActiveRules(cloudWatch, alarmNamesByTitle));
     } catch (ExplainedException failure) {
-      return hasNoMuteRules(failure)
+      return isUnsupportedOperation(failure)
           ? List.of()
-          : List.of(StackFinding.unchecked(CHECK, "a mute rule silences the alarms", failure));
+          : List.of(StackFinding.unchecked(CHECK_NAME, "a mute rule silences the alarms", failure));
     }
   }
 
@@ -52,15 +53,16 @@ record MuteRules(AwsAccount account) {
    * Returns whether the endpoint doesn't support mute rules, as with LocalStack, and so can't have
    * any.
    */
-  private static boolean hasNoMuteRules(ExplainedException failure) {
+  private static boolean isUnsupportedOperation(ExplainedException failure) {
     return failure.getCause() instanceof AwsServiceException error
-        && UNKNOWN_REQUEST.matcher(new AwsErrorResponse(error).describe()).find();
+        && UNKNOWN_OPERATION_PATTERN.matcher(new AwsErrorResponse(error).describe()).find();
   }
 
-  private List<StackFinding> find(CloudWatchClient cloudWatch, Map<String, String> alarms) {
+  private List<StackFinding> findingsForActiveRules(
+      CloudWatchClient cloudWatch, Map<String, String> alarmNamesByTitle) {
     Map<String, List<String>> titlesByRule = new TreeMap<>();
-    alarms.forEach((title, name) -> {
-      for (AlarmMuteRuleSummary rule : activeRules(cloudWatch, name)) {
+    alarmNamesByTitle.forEach((title, name) -> {
+      for (AlarmMuteRuleSummary rule : listActiveRules(cloudWatch, name)) {
         titlesByRule.computeIfAbsent(rule.alarmMuteRuleArn(), _ -> new ArrayList<>()).add(title);
       }
     });
@@ -68,13 +70,14 @@ record MuteRules(AwsAccount account) {
         .map(rule ->
             new StackFinding(
                 Result.FAILED,
-                CHECK,
+                CHECK_NAME,
                 "The mute rule %s suppresses alerts from %s. Wait until its mute window ends, or remove these alarms from the rule."
                     .formatted(rule.getKey(), String.join(", ", rule.getValue()))))
         .toList();
   }
 
-  private static List<AlarmMuteRuleSummary> activeRules(CloudWatchClient cloudWatch, String alarm) {
+  private static List<AlarmMuteRuleSummary> listActiveRules(
+      CloudWatchClient cloudWatch, String alarm) {
     try {
       return cloudWatch
           .listAlarmMuteRulesPaginator(

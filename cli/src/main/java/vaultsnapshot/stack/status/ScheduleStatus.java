@@ -31,7 +31,7 @@ record ScheduleStatus(BackupStack stack) {
    * The names to show for the audit function's two EventBridge rules, by their logical IDs. A stack
    * with an old template may lack one of the rules.
    */
-  private static final Map<String, String> OTHERS =
+  private static final Map<String, String> AUDIT_RULE_TITLES =
       new TreeMap<>(
           Map.of(
               "AuditFunctionAge",
@@ -40,19 +40,20 @@ record ScheduleStatus(BackupStack stack) {
               "The audit's schedule"));
 
   Health read() throws ExplainedException {
-    Health backups =
+    Health backupRuleHealth =
         stack.hasSchedule()
-            ? backupRule(stack.resource(RULE_RESOURCE_TYPE, BACKUP_RULE_ID))
+            ? readBackupRuleHealth(stack.readResourceId(RULE_RESOURCE_TYPE, BACKUP_RULE_ID))
             : Health.good("your own");
-    List<HealthProblem> problems = new ArrayList<>(backups.problems());
-    Map<String, String> names = stack.resources(RULE_RESOURCE_TYPE);
-    for (Map.Entry<String, String> other : OTHERS.entrySet()) {
-      String name = names.get(other.getKey());
+    List<HealthProblem> problems = new ArrayList<>(backupRuleHealth.problems());
+    Map<String, String> ruleNamesById = stack.readResourceIds(RULE_RESOURCE_TYPE);
+    for (Map.Entry<String, String> auditRule : AUDIT_RULE_TITLES.entrySet()) {
+      String name = ruleNamesById.get(auditRule.getKey());
       if (name != null) {
-        problems.addAll(rule(other.getValue(), name, Severity.WARNING).problems());
+        problems.addAll(readRuleHealth(auditRule.getValue(), name, Severity.WARNING).problems());
       }
     }
-    return new Health(backups.state(), Optional.empty(), problems, backups.findings());
+    return new Health(
+        backupRuleHealth.state(), Optional.empty(), problems, backupRuleHealth.findings());
   }
 
   /**
@@ -60,8 +61,8 @@ record ScheduleStatus(BackupStack stack) {
    * only if it has drifted from the stack's Schedule parameter, because {@code check} already
    * reports a parameter that is too infrequent. Any other drift is a note.
    */
-  private Health backupRule(String name) throws ExplainedException {
-    Health rule = rule("The schedule", name, Severity.FAILED);
+  private Health readBackupRuleHealth(String name) throws ExplainedException {
+    Health rule = readRuleHealth("The schedule", name, Severity.FAILED);
     if (!rule.problems().isEmpty()) {
       return rule;
     }
@@ -69,9 +70,12 @@ record ScheduleStatus(BackupStack stack) {
     if (schedule.expression().equals(stack.parameter("Schedule"))) {
       return Health.good(schedule.describe());
     }
-    boolean tooSlow =
-        schedule.longestInterval().filter(time -> time.compareTo(stack.maxAge()) > 0).isPresent();
-    if (tooSlow) {
+    boolean isTooInfrequent =
+        schedule
+            .longestInterval()
+            .filter(time -> time.compareTo(stack.maxSnapshotAge()) > 0)
+            .isPresent();
+    if (isTooInfrequent) {
       return Health.bad(
           schedule.describe(),
           Severity.FAILED,
@@ -82,21 +86,22 @@ record ScheduleStatus(BackupStack stack) {
                   name,
                   stack.parameter("Schedule")));
     }
-    String drift =
+    String driftMessage =
         "The schedule is %s, which differs from the stack's Schedule, %s. Change the EventBridge rule %s back, or update the parameter."
             .formatted(schedule.expression(), stack.parameter("Schedule"), name);
     return new Health(
         schedule.describe(),
         Optional.empty(),
         List.of(),
-        List.of(new StackFinding(Result.NOTE, "schedule", drift)));
+        List.of(new StackFinding(Result.NOTE, "schedule", driftMessage)));
   }
 
   /**
    * Checks that an EventBridge rule exists, is enabled and has a target. For a working rule, the
    * result's state is the rule's schedule expression.
    */
-  private Health rule(String title, String name, Severity severity) throws ExplainedException {
+  private Health readRuleHealth(String title, String name, Severity severity)
+      throws ExplainedException {
     DescribeRuleResponse rule;
     try {
       rule =

@@ -16,54 +16,57 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
 /**
  * The stacks that the {@code status} command reports on.
  *
- * @param missing a status for each cluster in samconfig.toml whose stack doesn't exist. These are
- *     reported so that a deleted stack doesn't go unnoticed
+ * @param missingStackStatuses a status for each cluster in samconfig.toml whose stack doesn't
+ *     exist. These are reported so that a deleted stack doesn't go unnoticed
  * @param regions the AWS Regions that were searched
  */
 public record StackSearch(
-    List<BackupStack> stacks, List<ClusterStatus> missing, List<String> regions) {
+    List<BackupStack> stacks, List<ClusterStatus> missingStackStatuses, List<String> regions) {
   /**
    * Finds the backup stacks in the Regions that samconfig.toml uses, or in the shell's Region if
    * the file has no matching clusters.
    *
-   * @param shellRegion the Region that the user specified explicitly, if any. It is always searched
+   * @param explicitRegion the Region that the user specified explicitly, if any. It is always
+   *     searched
    */
-  public static StackSearch run(StackFinder finder, Optional<String> shellRegion)
+  public static StackSearch run(StackFinder finder, Optional<String> explicitRegion)
       throws ExplainedException {
-    Map<AwsAccount, List<SamEnvironment>> accounts = new LinkedHashMap<>();
-    for (SamEnvironment environment : finder.allWithStackName()) {
-      AwsAccount account = AwsAccount.of(finder.aws(), environment);
+    Map<AwsAccount, List<SamEnvironment>> environmentsByAccount = new LinkedHashMap<>();
+    for (SamEnvironment environment : finder.environmentsWithStackName()) {
+      AwsAccount account = AwsAccount.of(finder.profileChoice(), environment);
       // If --region selects another Region than this environment's, skip the environment, so that
       // its stack isn't reported as missing.
       if (environment.setting("region").orElse(account.region()).equals(account.region())) {
-        accounts.computeIfAbsent(account, _ -> new ArrayList<>()).add(environment);
+        environmentsByAccount.computeIfAbsent(account, _ -> new ArrayList<>()).add(environment);
       }
     }
-    List<String> configured = accounts.keySet().stream().map(AwsAccount::region).toList();
-    if (accounts.isEmpty()
-        || (shellRegion.isPresent() && !configured.contains(shellRegion.get()))) {
-      accounts.putIfAbsent(AwsAccount.ofShell(finder.aws()), List.of());
+    List<String> configuredRegions =
+        environmentsByAccount.keySet().stream().map(AwsAccount::region).toList();
+    if (environmentsByAccount.isEmpty()
+        || (explicitRegion.isPresent() && !configuredRegions.contains(explicitRegion.get()))) {
+      environmentsByAccount.putIfAbsent(AwsAccount.ofShell(finder.profileChoice()), List.of());
     }
     // Deduplicate the stacks by ID, because two profiles can lead to the same account.
     Map<String, BackupStack> stacks = new TreeMap<>();
-    List<ClusterStatus> missing = new ArrayList<>();
-    for (Map.Entry<AwsAccount, List<SamEnvironment>> account : accounts.entrySet()) {
-      List<BackupStack> found = BackupStack.findAll(account.getKey());
-      found.forEach(stack -> stacks.putIfAbsent(stack.cluster() + " " + stack.id(), stack));
+    List<ClusterStatus> missingStackStatuses = new ArrayList<>();
+    for (Map.Entry<AwsAccount, List<SamEnvironment>> account : environmentsByAccount.entrySet()) {
+      List<BackupStack> deployedStacks = BackupStack.findAll(account.getKey());
+      deployedStacks.forEach(
+          stack -> stacks.putIfAbsent(stack.cluster() + " " + stack.id(), stack));
       for (SamEnvironment environment : account.getValue()) {
         String name = environment.stackName().orElseThrow();
-        if (found.stream().noneMatch(stack -> stack.name().equals(name))) {
-          missing.add(withoutStack(environment, name, account.getKey()));
+        if (deployedStacks.stream().noneMatch(stack -> stack.name().equals(name))) {
+          missingStackStatuses.add(missingStackStatus(environment, name, account.getKey()));
         }
       }
     }
     return new StackSearch(
         List.copyOf(stacks.values()),
-        missing,
-        accounts.keySet().stream().map(AwsAccount::region).distinct().toList());
+        missingStackStatuses,
+        environmentsByAccount.keySet().stream().map(AwsAccount::region).distinct().toList());
   }
 
-  private static ClusterStatus withoutStack(
+  private static ClusterStatus missingStackStatus(
       SamEnvironment environment, String name, AwsAccount account) throws InvalidInputException {
     return ClusterStatus.unknown(
         environment.cluster(),

@@ -17,61 +17,61 @@ import vaultsnapshot.stack.status.HealthProblem.Severity;
 /**
  * Reads the backup status of the cluster that a stack backs up. It changes nothing.
  *
- * @param others the other known stacks, in any account and Region
- * @param pathStyle whether to use path-style S3 URLs
+ * @param otherStacks the other known stacks, in any account and Region
+ * @param usesPathStyle whether to use path-style S3 URLs
  * @param backupCommand the command with which the user can take a backup
  */
 public record StatusReader(
     BackupStack stack,
-    List<BackupStack> others,
-    boolean pathStyle,
+    List<BackupStack> otherStacks,
+    boolean usesPathStyle,
     String backupCommand,
     Instant now) {
-  private static final Duration S3_LIMIT = Duration.ofMinutes(3);
+  private static final Duration S3_TIMEOUT = Duration.ofMinutes(3);
 
   public ClusterStatus read() throws InterruptedException {
     try {
       return readColumns();
-    } catch (ExplainedException incomplete) {
+    } catch (ExplainedException failure) {
       return ClusterStatus.unknown(
-          stack.cluster(), stack.name(), stack.account().region(), incomplete);
+          stack.cluster(), stack.name(), stack.account().region(), failure);
     }
   }
 
   private ClusterStatus readColumns() throws ExplainedException, InterruptedException {
     stack.requireUsable();
-    StorageSettings storage = new StorageSettings(stack.bucket(), stack.cluster(), pathStyle);
-    try (S3Client s3 = stack.account().s3(storage)) {
-      Bucket bucket = new Bucket(s3, storage, Instant.now().plus(S3_LIMIT));
+    StorageSettings storage = new StorageSettings(stack.bucket(), stack.cluster(), usesPathStyle);
+    try (S3Client s3 = stack.account().newS3Client(storage)) {
+      Bucket bucket = new Bucket(s3, storage, Instant.now().plus(S3_TIMEOUT));
       FunctionLog backupLog = new FunctionLog(stack, FunctionLog.Kind.BACKUP);
       FunctionLog auditLog = new FunctionLog(stack, FunctionLog.Kind.AUDIT);
-      BucketStatus stored =
+      BucketStatus bucketStatus =
           new BucketStatus(
               stack, new SnapshotCatalog(bucket), backupCommand, backupLog, auditLog, now);
-      Health lastBackup = Health.read(stored::lastBackup);
-      Health lastAudit = Health.read(stored::lastAudit);
+      Health lastBackup = Health.readOrUnknown(bucketStatus::readBackupHealth);
+      Health lastAudit = Health.readOrUnknown(bucketStatus::readAuditHealth);
       // Read the alarms after the bucket, which tells both logs when their function last succeeded.
       Health alarms =
-          Health.read(new AlarmStatus(stack, lastBackup, backupLog, auditLog, now)::read);
+          Health.readOrUnknown(new AlarmStatus(stack, lastBackup, backupLog, auditLog, now)::read);
       return new ClusterStatus(
           stack.cluster(),
           stack.name(),
           stack.account().region(),
-          stored.version(),
-          backupLog.addTo(lastBackup),
-          Health.read(new ScheduleStatus(stack)::read),
-          auditLog.addTo(lastAudit),
-          Health.read(stored::replication),
-          Health.read(this::restoreTest),
+          bucketStatus.readStackVersion(),
+          backupLog.addSearchResultTo(lastBackup),
+          Health.readOrUnknown(new ScheduleStatus(stack)::read),
+          auditLog.addSearchResultTo(lastAudit),
+          Health.readOrUnknown(bucketStatus::readReplicationHealth),
+          Health.readOrUnknown(this::readRestoreTestHealth),
           alarms,
-          Stream.concat(stack.rollbackAdvice().stream(), sharedMetrics().stream()).toList());
+          Stream.concat(stack.rollbackAdvice().stream(), sharedMetricsNote().stream()).toList());
     }
   }
 
   /** This is only a note, because a migration runs two such stacks for a while. */
-  private Optional<String> sharedMetrics() {
+  private Optional<String> sharedMetricsNote() {
     List<String> names =
-        others.stream().filter(stack::sharesMetricsWith).map(BackupStack::name).toList();
+        otherStacks.stream().filter(stack::sharesMetricsWith).map(BackupStack::name).toList();
     return names.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -83,10 +83,11 @@ public record StatusReader(
    * Returns the status of the last restore test. If the stack doesn't set RestoreTestDays, tests
    * are optional, so a missing or old test is no problem, but a failed one is.
    */
-  private Health restoreTest() throws ExplainedException {
+  private Health readRestoreTestHealth() throws ExplainedException {
     Optional<Duration> maxAge = stack.maxRestoreTestAge();
-    Optional<Point> last = ClusterMetrics.of(stack).last(ClusterMetrics.RESTORE_TEST_FAILED, now);
-    if (last.isEmpty()) {
+    Optional<Point> lastPoint =
+        ClusterMetrics.of(stack).readLastPoint(ClusterMetrics.RESTORE_TEST_FAILED, now);
+    if (lastPoint.isEmpty()) {
       return maxAge.isEmpty()
           ? Health.good("never")
           : Health.bad(
@@ -94,8 +95,8 @@ public record StatusReader(
               Severity.WARNING,
               "RestoreTestDays is set, but no restore test was recorded in CloudWatch. Schedule one as described in docs/operate/restore-test.md.");
     }
-    Instant time = last.get().time();
-    if (last.get().value() != 0) {
+    Instant time = lastPoint.get().time();
+    if (lastPoint.get().value() != 0) {
       return Health.bad(
               "failed",
               Severity.WARNING,

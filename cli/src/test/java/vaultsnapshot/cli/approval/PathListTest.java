@@ -127,7 +127,7 @@ final class PathListTest {
               .map(Printable::shellWord)
               .collect(Collectors.joining(space, margin, margin));
 
-      assertThat(PathList.words(answer)).as(answer).isEqualTo(paths);
+      assertThat(PathList.splitPaths(answer)).as(answer).isEqualTo(paths);
     }
   }
 

@@ -283,7 +283,8 @@ final class GatewayIT {
             .secretsManager()
             .getSecretValue(get -> get.secretId(stack))
             .secretString();
-    assertThat(ClusterSecret.read(secret, key -> key, new InputProblems()).headers().byName())
+    assertThat(
+            ClusterSecret.parse(secret, key -> key, new InputProblems()).headers().valuesByName())
         .isEqualTo(agrees ? Map.of(HEADER, new Secret(PASSWORD)) : Map.of());
     assertThat(Files.readString(file))
         .contains("\"VaultAddr=" + GATEWAY.address("/vault") + "\"")

@@ -318,11 +318,12 @@ final class SameAsVaultIT {
             "client_key",
             text(client, "private_key"));
     InputProblems problems = new InputProblems();
-    ClusterSecret secret = ClusterSecret.read(json.toString(), key -> key, problems);
+    ClusterSecret secret = ClusterSecret.parse(json.toString(), key -> key, problems);
     problems.throwIfAny("secret");
     try (VaultClient vault =
         new VaultClient(
-            secret.settings(List.of(address), ProxySettings.NONE), Instant.now().plusSeconds(60))) {
+            secret.toVaultSettings(List.of(address), ProxySettings.NONE),
+            Instant.now().plusSeconds(60))) {
       vault.login(vault.findActiveNode(), secret.login());
     }
   }

@@ -88,7 +88,7 @@ final class SecretsInVariablesTest {
       }
       InputProblems ofFunction = new InputProblems();
       Settings.read(new Environment(variables, ofFunction));
-      assertThat(ofFunction.all().toString()).doesNotContainIgnoringCase(part);
+      assertThat(ofFunction.messages().toString()).doesNotContainIgnoringCase(part);
     });
   }
 }

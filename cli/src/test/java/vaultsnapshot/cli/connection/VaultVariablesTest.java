@@ -101,7 +101,7 @@ final class VaultVariablesTest {
         Map.of("VAULT_ADDR", "https://vault.example.com", "VAULT_CACERT", file.toString());
     Environment environment = new Environment(variables, new InputProblems());
     assertThat(VaultVariables.settings(environment).caCertificates()).hasSize(1);
-    assertThat(environment.problems().all()).isEmpty();
+    assertThat(environment.problems().messages()).isEmpty();
   }
 
   @Test
@@ -357,7 +357,7 @@ final class VaultVariablesTest {
   void functionsIgnoreBaoVariables() {
     InputProblems problems = new InputProblems();
     Settings.read(new Environment(Map.of("BAO_ADDR", bao), problems));
-    assertThat(problems.all()).anyMatch(problem -> problem.startsWith("VAULT_ADDR isn't set"));
+    assertThat(problems.messages()).anyMatch(problem -> problem.startsWith("VAULT_ADDR isn't set"));
   }
 
   private int run(Map<String, String> variables, String... arguments) {

@@ -24,7 +24,7 @@ final class ProgressLineTest {
                 Map.of(), InputStream.nullInputStream(), err, err, false, () -> now));
 
     for (int done = 1; done <= 5; done++) {
-      progress.count("Writing", done, Optional.of(5));
+      progress.showEntryCount("Writing", done, Optional.of(5));
       now = now.plusSeconds(10);
     }
 

@@ -109,15 +109,15 @@ final class DiffLinesTest {
             false,
             InstantSource.system());
 
-    new DiffTexts(
+    new DiffPrinter(
             context,
             Scope.EVERYTHING,
-            /* json= */ false,
-            /* patch= */ true,
+            /* printsJson= */ false,
+            /* showsPatch= */ true,
             Optional.empty(),
             Set.of())
         .printChanges(
-            new DiffTexts.Interval(
+            new DiffPrinter.Interval(
                 "a", "b", Instant.EPOCH, Instant.EPOCH, diff, Map.of(), Optional.empty()),
             "a");
 

@@ -467,7 +467,7 @@ final class CommandLineIT {
     assertThat(listed.out()).as(listed.err()).contains(OF_PROD);
     assertThat(listed.err())
         .contains(
-            "list --history " + SafeText.word(address + "vault backup/"),
+            "list --history " + SafeText.quote(address + "vault backup/"),
             "list --history " + address + "\n");
     assertThat(cli.run("verify", address + foreign).out()).startsWith("good  " + address + foreign);
     assertThat(cli.run("usage", "--without-keys", address + "raft.snap").exitCode()).isZero();

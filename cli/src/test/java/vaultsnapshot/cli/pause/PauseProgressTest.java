@@ -27,7 +27,8 @@ final class PauseProgressTest {
       cluster.deny("GET sys/quotas/");
       DataApi api = DataApi.of(cluster.session(), "");
 
-      progress.onCannotEndYet(Optional.empty(), catchIOException(() -> ClientPause.find(api)));
+      progress.onCannotEndPauseYet(
+          Optional.empty(), catchIOException(() -> ClientPause.readActive(api)));
     }
 
     assertThat(out.toString(UTF_8))

@@ -28,7 +28,7 @@ final class RunRecordTest {
               false,
               InstantSource.system()),
           Operation.RECOVER,
-          /* isPrinted= */ true);
+          /* printsJson= */ true);
 
   @Test
   void dryRunHasNoResult() {
@@ -39,9 +39,9 @@ final class RunRecordTest {
 
   @Test
   void runThatStopsAfterItsStartIsUnfinished() {
-    runRecord.start(TokenStatus.UNKNOWN);
+    runRecord.recordStart(TokenStatus.UNKNOWN);
 
-    assertThat(runRecord.hasStarted()).isTrue();
+    assertThat(runRecord.hasApprovedPlan()).isTrue();
     assertThat(printedStatus()).isEqualTo("unfinished");
   }
 
@@ -49,7 +49,7 @@ final class RunRecordTest {
   void declinedPlanIsFinishedWithoutHavingStarted() {
     runRecord.finish(RunResult.of(RunResult.Status.CANCELLED));
 
-    assertThat(runRecord.hasStarted()).isFalse();
+    assertThat(runRecord.hasApprovedPlan()).isFalse();
     assertThat(printedStatus()).isEqualTo("cancelled");
   }
 

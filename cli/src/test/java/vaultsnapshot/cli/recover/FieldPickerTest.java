@@ -27,15 +27,16 @@ final class FieldPickerTest {
                       .collect(Collectors.joining()))
               .limit(3)
               .toList();
-      String answer = names.stream().map(SafeText::word).collect(Collectors.joining(" "));
-      assertThat(FieldPicker.namesIn(answer, names)).as(answer).isEqualTo(names);
+      String answer = names.stream().map(SafeText::quote).collect(Collectors.joining(" "));
+      assertThat(FieldPicker.parseFieldNames(answer, names)).as(answer).isEqualTo(names);
     }
   }
 
   @Test
   void commasSeparateNamesToo() {
-    assertThat(FieldPicker.namesIn("a, b,c", List.of("a", "b", "c")))
+    assertThat(FieldPicker.parseFieldNames("a, b,c", List.of("a", "b", "c")))
         .containsExactly("a", "b", "c");
-    assertThat(FieldPicker.namesIn("'a b', c", List.of("a b", "c"))).containsExactly("a b", "c");
+    assertThat(FieldPicker.parseFieldNames("'a b', c", List.of("a b", "c")))
+        .containsExactly("a b", "c");
   }
 }

@@ -86,7 +86,7 @@ final class SearchPolicyTest {
       case ASK, SEARCH -> {
         Search search = state.pendingSearches().getFirst();
         yield "%s %s %s %d"
-            .formatted(step, search.reason(), letters(search.paths()), search.start());
+            .formatted(step, search.reason(), letters(search.paths()), search.startNumber());
       }
     };
   }

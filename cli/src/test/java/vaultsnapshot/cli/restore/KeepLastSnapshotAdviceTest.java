@@ -20,7 +20,7 @@ final class KeepLastSnapshotAdviceTest {
   @Test
   void commandsNameTheFullKeyUnderAParentPrefix() throws Exception {
     bucket.put(
-        "vault/prod/20261122T020000Z.snap", new byte[1], Map.of(BucketObject.CLUSTER_ID, "a"));
+        "vault/prod/20261122T020000Z.snap", new byte[1], Map.of(BucketObject.CLUSTER_ID_KEY, "a"));
     StorageSettings settings =
         new StorageSettings(
             "backups",
@@ -34,7 +34,7 @@ final class KeepLastSnapshotAdviceTest {
     CommandContext context = Contexts.silent(Map.of());
 
     Optional<String> step =
-        KeepLastSnapshotAdvice.step(
+        KeepLastSnapshotAdvice.findStep(
             context, SnapshotInBucket.select(connection, "prod/20261122T020000Z.snap"));
 
     assertThat(step.orElseThrow())

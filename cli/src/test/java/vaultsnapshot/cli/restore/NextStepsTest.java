@@ -18,7 +18,8 @@ import vaultsnapshot.support.plans.Comparisons;
 final class NextStepsTest {
   @Test
   void stepsAreNumberedWithoutGapsAndKeepTheirCommandsIndented() {
-    assertThat(NextSteps.numbered(List.of("", "Check:\n  vault status\nRead it.\n", "", "Log in.")))
+    assertThat(
+            NextSteps.formatSteps(List.of("", "Check:\n  vault status\nRead it.\n", "", "Log in.")))
         .isEqualTo(
             """
             Next steps:
@@ -43,9 +44,9 @@ final class NextStepsTest {
             CommandRenderer.plain());
 
     String steps =
-        NextSteps.numbered(
-            texts.revokeRevivedTokens(
-                Optional.of(changes), listsAll ? ListLimit.NONE : new ListLimit(0)));
+        NextSteps.formatSteps(
+            texts.revivedTokenSteps(
+                Optional.of(changes), listsAll ? ListLimit.UNLIMITED : new ListLimit(0)));
 
     assertThat(steps).contains("valid again", token.path());
     assertThat(steps.lines().filter(line -> line.endsWith(token.id()))).hasSize(commands);
@@ -53,9 +54,11 @@ final class NextStepsTest {
 
   @Test
   void clientsGetCredentialsBeforeTheyRestart() {
-    String lockout = ClientTexts.lockout("vault", CommandRenderer.plain());
+    String lockout = ClientTexts.lockoutStep("vault", CommandRenderer.plain());
 
-    assertThat(NextSteps.numbered(ClientTexts.steps(Optional.empty(), lockout, ListLimit.NONE)))
+    assertThat(
+            NextSteps.formatSteps(
+                ClientTexts.steps(Optional.empty(), lockout, ListLimit.UNLIMITED)))
         .containsSubsequence(
             "\n1. Stop the clients", "\n2. Give new credentials", "\n3. Restart Vault's clients");
   }

@@ -106,7 +106,7 @@ final class RateLimitIT {
 
     result.assertExitCode(0);
     assertThat(result.err()).containsOnlyOnce("A Vault rate limit quota is slowing");
-    assertThat(result.err().contains(StageTexts.NO_DEADLOCK_GUARD))
+    assertThat(result.err().contains(StageTexts.NO_DEADLOCK_GUARD_WARNING))
         .isEqualTo(Product.chosen() == Product.VAULT);
     deleteQuota();
     assertThat(admin.statusOf(uploads)).hasValue(404);

@@ -137,7 +137,7 @@ final class RestoreIT {
             .run("restore", stagingSnapshot.toString(), "--move", "--dry-run");
     dry.assertExitCode(0);
     assertThat(dry.out())
-        .contains("Contents", CommandContext.DRY_RUN)
+        .contains("Contents", CommandContext.DRY_RUN_MESSAGE)
         .doesNotContain("both clusters will manage the same");
     assertUnchanged(stored);
   }

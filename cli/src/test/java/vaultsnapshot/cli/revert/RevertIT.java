@@ -101,7 +101,7 @@ final class RevertIT {
   }
 
   private static String policy(String path) {
-    return RequiredCapabilities.policy(
+    return RequiredCapabilities.formatPolicy(
         Map.of(path, Set.of("create", "read", "update", "list", "sudo")));
   }
 

@@ -144,7 +144,7 @@ final class RevertRecorderTest {
             InstantSource.system());
     PlanReport report =
         SamplePlans.report(Operation.RECOVER, SamplePlans.plan(SamplePlans.rotated(path)))
-            .withBackup(Optional.of(PlanReport.Backup.TAKEN));
+            .withBackupDecision(Optional.of(PlanReport.BackupDecision.TAKEN));
     RunRecord runRecord = new RunRecord(context, Operation.RECOVER, false);
     return new RevertRecorder(
         context, new RunFiles(context, this::download), report, Optional.empty(), runRecord, true);

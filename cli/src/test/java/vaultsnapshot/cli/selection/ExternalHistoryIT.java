@@ -317,7 +317,7 @@ final class ExternalHistoryIT extends HistoryFixture {
             .orElseThrow();
 
     assertThat(older.newestFirst()).hasSize(1_000);
-    assertThat(older.firstOmitted().orElseThrow().time()).isEqualTo(ago(1_002));
+    assertThat(older.firstBeyondLimit().orElseThrow().time()).isEqualTo(ago(1_002));
   }
 
   @Test

@@ -42,7 +42,7 @@ final class KeyPromptTest {
       assertThat(prompt.ask(accepting(first))).isEqualTo(first.subList(0, threshold));
       assertThat(input.readKeysBeforeAnswers(() -> prompt.ask(accepting(second))))
           .isEqualTo(second.subList(0, threshold));
-      assertThat(prompt.context().confirms("Apply?")).isTrue();
+      assertThat(prompt.context().askYesOrNo("Apply?")).isTrue();
     }
   }
 
@@ -51,7 +51,7 @@ final class KeyPromptTest {
     KeyPrompt prompt = prompt(input(List.of(String.join("\n", shares(3)), "no", "yes")), 2);
 
     assertThatThrownBy(() -> prompt.ask(accepting(List.of()))).hasMessage("Wrong keys.");
-    assertThat(prompt.context().confirms("Still unread?")).isTrue();
+    assertThat(prompt.context().askYesOrNo("Still unread?")).isTrue();
   }
 
   @Test

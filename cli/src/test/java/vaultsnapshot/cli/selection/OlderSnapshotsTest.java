@@ -32,7 +32,7 @@ final class OlderSnapshotsTest {
             new CatalogHistory(
                 new CatalogConnection(FakeBucket.SETTINGS, bucket.catalog().bucket().s3())),
             0);
-    assertThat(older.describe()).isEqualTo("5 older snapshots (10.0 kB)");
+    assertThat(older.describeCountAndSize()).isEqualTo("5 older snapshots (10.0 kB)");
 
     List<String> read = new ArrayList<>();
     older.search(entry -> {

@@ -34,7 +34,7 @@ final class TimeConverterTest {
               .atOffset(ZoneOffset.ofTotalSeconds(900 * random.nextInt(-48, 57)));
       for (String text :
           List.of(
-              Times.withAge(time, time),
+              Times.formatWithAge(time, time),
               time.toString(),
               local.toInstant().toString(),
               local.toString(),

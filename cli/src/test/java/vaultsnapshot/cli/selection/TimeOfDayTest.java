@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.support.commands.TestCommandLine;
 
 final class TimeOfDayTest {
-  private final RelativeTime times =
-      new RelativeTime(InstantSource.fixed(Instant.parse("2026-12-24T09:13:30Z")));
+  private final RelativeTimeConverter times =
+      new RelativeTimeConverter(InstantSource.fixed(Instant.parse("2026-12-24T09:13:30Z")));
 
   @ParameterizedTest
   @ValueSource(strings = {"09:13", "9:13", "09:13:00", "09:13Z", "09:13:00 UTC", "09:13:00.000"})

@@ -277,7 +277,7 @@ final class SetupIT {
         .contains(
             "create  the policy 'snapshot'",
             "create  the Secrets Manager secret",
-            CommandContext.DRY_RUN);
+            CommandContext.DRY_RUN_MESSAGE);
     assertThat(state()).isEqualTo(state);
   }
 

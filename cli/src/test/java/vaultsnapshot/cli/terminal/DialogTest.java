@@ -18,7 +18,7 @@ final class DialogTest {
 
   @Test
   void explanationsStayIfThePromptHasNoDetails() {
-    assertThat(OutputMode.COMPACT.withoutDetails().prints(TextKind.EXPLANATION)).isTrue();
+    assertThat(OutputMode.COMPACT.withoutDetails().printsOnScreen(TextKind.EXPLANATION)).isTrue();
   }
 
   @Test

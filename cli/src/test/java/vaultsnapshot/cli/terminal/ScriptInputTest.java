@@ -33,6 +33,6 @@ final class ScriptInputTest {
   }
 
   private static String line(InputStream input) throws IOException, InterruptedException {
-    return new String(StandardInput.readText(input, "a line"), StandardCharsets.UTF_8).strip();
+    return new String(StandardInput.readLine(input, "a line"), StandardCharsets.UTF_8).strip();
   }
 }

@@ -25,10 +25,10 @@ final class IncidentPickerTest {
           Optional.of(new UndoPeriod("from " + oldest, Optional.of("to " + newest)))
               .filter(_ -> newest >= 1 && oldest <= 5);
 
-      assertThat(IncidentPicker.parse(newest + "-" + oldest, ROWS)).isEqualTo(expected);
-      assertThat(IncidentPicker.parse(oldest + " - " + newest, ROWS)).isEqualTo(expected);
-      assertThat(IncidentPicker.parse(newest + " " + oldest, ROWS)).isEmpty();
-      assertThat(IncidentPicker.parse("" + random.nextLong(), ROWS)).isEmpty();
+      assertThat(IncidentPicker.parseRowRange(newest + "-" + oldest, ROWS)).isEqualTo(expected);
+      assertThat(IncidentPicker.parseRowRange(oldest + " - " + newest, ROWS)).isEqualTo(expected);
+      assertThat(IncidentPicker.parseRowRange(newest + " " + oldest, ROWS)).isEmpty();
+      assertThat(IncidentPicker.parseRowRange("" + random.nextLong(), ROWS)).isEmpty();
     }
   }
 }

@@ -81,7 +81,7 @@ final class RoutineWorkIT {
     undoWithoutConfirmation(routine[0], to, "--exclude", POLICY);
 
     assertThat(vault.undo(routine[0], to).assertExitCode(0).output())
-        .doesNotContain(PauseProgress.text(RestoreStage.PAUSING));
+        .doesNotContain(PauseProgress.stageMessage(RestoreStage.PAUSING));
 
     assertThat(vault.diff(to)).containsExactly("+ " + POLICY);
     assertThat(database.accepts("fixed", vault.read("database/static-creds/fixed", "password")))

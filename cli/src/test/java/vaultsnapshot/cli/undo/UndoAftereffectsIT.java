@@ -31,7 +31,7 @@ final class UndoAftereffectsIT {
   }
 
   private static void interruptAfterTheRestore(String[] incident) {
-    String accepted = PauseProgress.text(RestoreStage.APPLYING);
+    String accepted = PauseProgress.stageMessage(RestoreStage.APPLYING);
     assertThat(vault.undoUntil(text -> text.contains(accepted), incident).exitCode()).isNotZero();
   }
 

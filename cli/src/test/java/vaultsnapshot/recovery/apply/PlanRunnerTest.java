@@ -70,7 +70,7 @@ final class PlanRunnerTest {
         changes.computeIfAbsent(
             path,
             _ ->
-                Difference.MISSING.asChange(
+                Difference.MISSING.toPlannedChange(
                     new FullPath(path),
                     Optional.of(AccessChange.WITHOUT_DETAILS).filter(_ -> !path.startsWith("kv/")),
                     false)));
@@ -125,7 +125,7 @@ final class PlanRunnerTest {
   /** Returns a line for each path, with "written" or its reasons. */
   private static List<String> lines(RunResult result) {
     return Stream.concat(
-            result.written().stream().map(path -> path.text() + " written"),
+            result.writtenPaths().stream().map(path -> path.text() + " written"),
             result.remaining().stream()
                 .map(skip ->
                     skip.path().text()
@@ -164,7 +164,7 @@ final class PlanRunnerTest {
     PlannedChange group =
         Difference.MISSING
             .withLiveValuesHashed("state")
-            .asChange(new FullPath("group"), Optional.empty(), false);
+            .toPlannedChange(new FullPath("group"), Optional.empty(), false);
     changes.put("group", group);
     WriteStep[] steps = {step(REVOKE, "group"), step(MEMBERS, "group")};
 
@@ -211,7 +211,8 @@ final class PlanRunnerTest {
     changes.put(
         "db/role",
         Difference.of(Difference.State.DIFFERENT, List.of(SideEffect.ROTATES_PASSWORD.note()))
-            .asChange(new FullPath("db/role"), Optional.of(AccessChange.WITHOUT_DETAILS), false));
+            .toPlannedChange(
+                new FullPath("db/role"), Optional.of(AccessChange.WITHOUT_DETAILS), false));
 
     assertThat(
             lines(
@@ -228,10 +229,10 @@ final class PlanRunnerTest {
   void preconditionsAreCheckedBeforeAnyAccessIsWritten() throws Exception {
     RunResult result =
         run(
-            WriteStep.check("", change("bob"), item("bob", Fault.NONE)),
+            WriteStep.ofCheck("", change("bob"), item("bob", Fault.NONE)),
             step(REVOKE, "bob"),
             step(DATA, "kv/a"),
-            WriteStep.check("", change("role"), () -> Probe.CHANGED),
+            WriteStep.ofCheck("", change("role"), () -> Probe.CHANGED),
             step(ROLES, "role"));
 
     assertThat(sent).containsExactly("kv/a");
@@ -244,10 +245,10 @@ final class PlanRunnerTest {
 
     run(
         own,
-        step(REVOKE, "early").withGrants(ADMIN_HOLDERS),
+        step(REVOKE, "early").withAccessGain(ADMIN_HOLDERS),
         step(POLICIES, "web").withLockoutRiskIf(false, ADMIN_HOLDERS),
-        step(ROLES, "team/role").withGrants(ADMIN_HOLDERS),
-        step(LOGINS, "ann").withGrants(AccessGain.ofAttached(Set.of("web"))));
+        step(ROLES, "team/role").withAccessGain(ADMIN_HOLDERS),
+        step(LOGINS, "ann").withAccessGain(AccessGain.ofAttached(Set.of("web"))));
 
     assertThat(sent).containsExactly("early", "web", "team/role", "ann", "admin");
     assertThat(plan(own).plan().notices())
@@ -258,10 +259,10 @@ final class PlanRunnerTest {
   void ownAccessStillPrecedesTheGrantsThatDependOnIt() throws Exception {
     run(
         step(REVOKE, "membership").withLockoutRiskIf(true, ADMIN_RIGHTS),
-        step(POLICIES, "admin").withGrants(ADMIN_RIGHTS).withLockoutRiskIf(true, ADMIN_HOLDERS),
+        step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS).withLockoutRiskIf(true, ADMIN_HOLDERS),
         step(IDENTITIES, "entity"),
         step(MEMBERS, "group"),
-        step(ROLES, "role").withGrants(AccessGain.ANY_POLICY));
+        step(ROLES, "role").withAccessGain(AccessGain.ANY_POLICY));
 
     assertThat(sent).containsExactly("entity", "membership", "group", "admin", "role");
   }
@@ -270,11 +271,11 @@ final class PlanRunnerTest {
   void ownGroupFollowsItsGainedPoliciesAndPrecedesItsLostOnes() throws Exception {
     AccessGain opsRights = AccessGain.NONE.withWidened(Set.of("ops"));
     run(
-        step(POLICIES, "ops").withGrants(opsRights),
+        step(POLICIES, "ops").withAccessGain(opsRights),
         step(Phase.OWN_GROUPS, "admins")
-            .withGrants(ADMIN_HOLDERS)
+            .withAccessGain(ADMIN_HOLDERS)
             .withLockoutRiskIf(true, opsRights),
-        step(POLICIES, "admin").withGrants(ADMIN_RIGHTS),
+        step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS),
         step(IDENTITIES, "others"),
         step(REVOKE, "intruder"));
 
@@ -284,7 +285,7 @@ final class PlanRunnerTest {
   @Test
   void ownPolicyPrecedesADeniedWriteButNoRemovalOrMove() throws Exception {
     run(
-        step(POLICIES, "admin").withGrants(ADMIN_RIGHTS).withLockoutRiskIf(true, ADMIN_HOLDERS),
+        step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS).withLockoutRiskIf(true, ADMIN_HOLDERS),
         step(POLICIES, "web"),
         step(DATA, "pki/role").markedAsDenied(),
         step(MOVES, "kv/").markedAsDenied(),
@@ -297,7 +298,7 @@ final class PlanRunnerTest {
   @Test
   void deniedSecretDoesNotPutOwnPolicyBeforeOtherWrites() throws Exception {
     run(
-        step(POLICIES, "admin").withGrants(ADMIN_RIGHTS).withLockoutRiskIf(true, ADMIN_HOLDERS),
+        step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS).withLockoutRiskIf(true, ADMIN_HOLDERS),
         step(DATA, "kv/a").markedAsDenied(),
         step(LOGINS, "ann"));
 
@@ -322,14 +323,16 @@ final class PlanRunnerTest {
     List<WriteStep> steps =
         List.of(removal, step(IDENTITIES, "ann").withLockoutRiskIf(true, AccessGain.NONE));
 
-    assertThat(sources.findLockout(steps)).contains(removal);
-    assertThat(sources.findLockout(WriteOrder.of(steps, sources))).isEmpty();
+    assertThat(sources.findLockoutStep(steps)).contains(removal);
+    assertThat(sources.findLockoutStep(WriteOrder.sort(steps, sources))).isEmpty();
   }
 
   @Test
   void grantInTheSamePhaseDoesNotHoldOwnAccessBack() throws Exception {
     run(
-        step(REVOKE, "membership").withGrants(ADMIN_RIGHTS).withLockoutRiskIf(true, ADMIN_RIGHTS),
+        step(REVOKE, "membership")
+            .withAccessGain(ADMIN_RIGHTS)
+            .withLockoutRiskIf(true, ADMIN_RIGHTS),
         step(LOGINS, "ann"));
 
     assertThat(sent).containsExactly("ann", "membership");
@@ -349,7 +352,7 @@ final class PlanRunnerTest {
   void delayedWriteStillBlocksItsGrants() throws Exception {
     run(
         step(POLICIES, "admin", Fault.REJECTED).withLockoutRiskIf(true, ADMIN_HOLDERS),
-        step(ROLES, "role").withGrants(ADMIN_HOLDERS));
+        step(ROLES, "role").withAccessGain(ADMIN_HOLDERS));
 
     assertThat(sent).containsExactly("admin");
   }
@@ -362,7 +365,7 @@ final class PlanRunnerTest {
                     DATA,
                     "",
                     change("kv/a"),
-                    writer -> writer.attempt(new FullPath("kv/b"), item("kv/b", Fault.NONE)))))
+                    writer -> writer.tryWrite(new FullPath("kv/b"), item("kv/b", Fault.NONE)))))
         .isInstanceOf(IllegalArgumentException.class);
     assertThat(sent).isEmpty();
   }
@@ -400,7 +403,7 @@ final class PlanRunnerTest {
                 writer -> {
                   writer.setAdviceIfPartlyWritten(
                       new FullPath(path), ItemProblem.DELETE_AND_RETRY.note());
-                  writer.attempt(item(path, fault));
+                  writer.tryWrite(item(path, fault));
                 });
 
     assertThat(
@@ -416,12 +419,13 @@ final class PlanRunnerTest {
   void requestWithoutAReadIsKnownOnlyByItsSuccess() throws Exception {
     RunResult result =
         run(
-            WriteStep.of(DATA, "", change("kv/a"), Probe.unverifiable(() -> sent.add("a"))),
+            WriteStep.of(
+                DATA, "", change("kv/a"), Probe.ofUnverifiableRequest(() -> sent.add("a"))),
             WriteStep.of(
                 DATA,
                 "",
                 change("kv/b"),
-                Probe.unverifiable(() -> {
+                Probe.ofUnverifiableRequest(() -> {
                   throw VaultException.retryable("503");
                 })));
 
@@ -453,7 +457,7 @@ final class PlanRunnerTest {
 
   @Test
   void failedPauseEndsTheRun() {
-    PlanRunner runner = runner(step(DATA, "kv/a"), WriteStep.pause(change("user")));
+    PlanRunner runner = runner(step(DATA, "kv/a"), WriteStep.ofPause(change("user")));
 
     assertThatThrownBy(() ->
             runner.run(onSent -> {
@@ -467,7 +471,7 @@ final class PlanRunnerTest {
   @Test
   void itemIsPartlyWrittenIfItsStepAfterThePauseFails() throws Exception {
     RunResult result =
-        runner(WriteStep.pause(change("user")), step(DATA, "user", Fault.REJECTED))
+        runner(WriteStep.ofPause(change("user")), step(DATA, "user", Fault.REJECTED))
             .run(onSent -> {
               onSent.run();
               return RunResult.of(RunResult.Status.COMPLETE);
@@ -479,8 +483,8 @@ final class PlanRunnerTest {
   @Test
   void deferredWritesKeepTheirOrderAndPrecedeGrants() throws Exception {
     run(
-        step(ROLES, "role").withGrants(ADMIN_HOLDERS),
-        step(POLICIES, "admin").withGrants(ADMIN_RIGHTS),
+        step(ROLES, "role").withAccessGain(ADMIN_HOLDERS),
+        step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS),
         step(SYSTEM, "quota").markedAsDenied(),
         step(DATA, "pki/role").markedAsDenied(),
         step(Phase.CHECK, "check").markedAsDenied(),
@@ -492,8 +496,8 @@ final class PlanRunnerTest {
   @Test
   void evenADeniedPolicyPrecedesTheOwnGroupThatGainsIt() throws Exception {
     run(
-        step(Phase.OWN_GROUPS, "admins").withGrants(ADMIN_HOLDERS),
-        step(POLICIES, "admin").withGrants(ADMIN_RIGHTS).markedAsDenied());
+        step(Phase.OWN_GROUPS, "admins").withAccessGain(ADMIN_HOLDERS),
+        step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS).markedAsDenied());
 
     assertThat(sent).containsExactly("admin", "admins");
   }
@@ -501,14 +505,14 @@ final class PlanRunnerTest {
   /** An operator whose entity has these policies, and who may not write data yet. */
   private record Ann(Set<String> policies) implements OperatorRights {
     @Override
-    public List<WriteStep> markDenied(List<WriteStep> steps) {
+    public List<WriteStep> markDeniedSteps(List<WriteStep> steps) {
       return steps.stream()
           .map(step -> step.phase() == DATA ? step.markedAsDenied() : step)
           .toList();
     }
 
     @Override
-    public PolicySources sources() {
+    public PolicySources readPolicySources() {
       return new PolicySources(List.of("default"), "ann", Map.of("ann", policies), Map.of());
     }
   }
@@ -523,7 +527,7 @@ final class PlanRunnerTest {
                     List.of(
                         new OperatorAccessChange(
                             "ann", OperatorAccessChange.Kind.LOSES_POLICY, "admin"))),
-            step(POLICIES, "admin").withGrants(ADMIN_RIGHTS));
+            step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS));
 
     assertThat(plan.orderedFor(new Ann(Set.of("admin"))).plan().isBlocked()).isTrue();
     assertThat(plan.orderedFor(new Ann(Set.of("admin", "ops"))).plan().isBlocked()).isFalse();

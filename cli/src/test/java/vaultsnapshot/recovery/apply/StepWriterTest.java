@@ -28,7 +28,7 @@ final class StepWriterTest {
   private static final FullPath PATH = new FullPath("kv/a");
   private static final FullPath OTHER = new FullPath("kv/b");
   private static final List<PlannedChange> CHANGES =
-      List.of(Difference.MISSING.asChange(PATH, Optional.empty(), false));
+      List.of(Difference.MISSING.toPlannedChange(PATH, Optional.empty(), false));
 
   private Instant now = Instant.EPOCH;
 
@@ -60,11 +60,11 @@ final class StepWriterTest {
       throws Exception {
     PlanRunner runner =
         run(writer ->
-            assertThat(writer.attempt(PATH, item(responses, afterwards)))
+            assertThat(writer.tryWrite(PATH, item(responses, afterwards)))
                 .isEqualTo(reasons.isEmpty()));
 
     assertThat(reasons(runner)).isEqualTo(reasons);
-    assertThat(runner.possiblyWritten().contains(PATH)).isEqualTo(possiblyWritten);
+    assertThat(runner.possiblyWrittenPaths().contains(PATH)).isEqualTo(possiblyWritten);
     assertThat(runner.hasSentWrites()).isTrue();
   }
 
@@ -73,17 +73,17 @@ final class StepWriterTest {
   void writeOfSomeoneElseIsNotTheRunsToRevert(boolean isAsWanted) throws Exception {
     Probe probe = () -> isAsWanted ? Probe.DONE : Probe.CHANGED;
 
-    PlanRunner runner = run(writer -> assertThat(writer.attempt(probe)).isEqualTo(isAsWanted));
+    PlanRunner runner = run(writer -> assertThat(writer.tryWrite(probe)).isEqualTo(isAsWanted));
 
     assertThat(runner.hasSentWrites()).isFalse();
-    assertThat(runner.possiblyWritten()).isEmpty();
+    assertThat(runner.possiblyWrittenPaths()).isEmpty();
   }
 
   @Test
   void failureHasTheErrorOfVault() throws Exception {
-    PlanRunner runner = run(writer -> writer.attempt(item("DENIED", "old")));
+    PlanRunner runner = run(writer -> writer.tryWrite(item("DENIED", "old")));
 
-    assertThat(runner.result().remaining().getFirst().reasons().getFirst().text(0))
+    assertThat(runner.result().remaining().getFirst().reasons().getFirst().valueAt(0))
         .contains("permission denied")
         .doesNotContain("lost its leader");
   }
@@ -94,7 +94,7 @@ final class StepWriterTest {
     PlanRunner runner =
         run(writer -> {
           writer.setAdviceIfUnfinished(PATH, ItemProblem.DELETE_AND_RETRY.note());
-          writer.attempt(item(responses, "other"));
+          writer.tryWrite(item(responses, "other"));
         });
 
     assertThat(reasons(runner).contains("DELETE_AND_RETRY")).isEqualTo(isShown);
@@ -115,7 +115,7 @@ final class StepWriterTest {
   void writtenItemNamesWhatItLacks() throws Exception {
     PlanRunner runner =
         run(writer -> {
-          writer.attempt(item("ACCEPTED", "wanted"));
+          writer.tryWrite(item("ACCEPTED", "wanted"));
           writer.reportOmissions(PATH, List.of(IntendedOmission.MFA_SECRETS.note()));
         });
 

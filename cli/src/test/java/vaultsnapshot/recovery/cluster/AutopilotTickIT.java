@@ -43,7 +43,7 @@ final class AutopilotTickIT {
       // A stall of the machine spoils one observation.
       assertThat(
               PollingClock.REAL_TIME.pollUntil(
-                  Duration.ofMinutes(1), () -> tick.observe().isPresent()))
+                  Duration.ofMinutes(1), () -> tick.observeTickTime().isPresent()))
           .isTrue();
       assertThat(DataApi.of(session, "").list("cubbyhole")).isEmpty();
     }
@@ -69,7 +69,7 @@ final class AutopilotTickIT {
               new AutopilotTick(
                       session.withRateLimitWait(RateLimitWait.upTo(Duration.ofMinutes(1))),
                       PollingClock.REAL_TIME)
-                  .observe())
+                  .observeTickTime())
           .isEmpty();
 
       assertThat(cluster.admin().statusOf("sys/mounts")).hasValue(200);

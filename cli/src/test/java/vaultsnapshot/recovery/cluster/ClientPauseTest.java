@@ -39,10 +39,10 @@ final class ClientPauseTest {
     pause("ann").begin(api);
     assertThat(rates()).containsExactly(0.0001, 0.0001, 0.0001);
     assertThat(Json.wholeNumber(cluster.data().get(ADDED), "block_interval")).hasValue(86_400L);
-    assertThatThrownBy(() -> ClientPause.requireNone(api))
+    assertThatThrownBy(() -> ClientPause.requireNotPaused(api))
         .hasMessageContainingAll("ann", "1970-01-01T00:00:00Z", "end-pause");
 
-    assertThat(ClientPause.find(api).orElseThrow().end(api).mayBePaused()).isFalse();
+    assertThat(ClientPause.readActive(api).orElseThrow().end(api).mayBePaused()).isFalse();
 
     assertThat(cluster.data()).isEqualTo(before);
   }
@@ -52,7 +52,7 @@ final class ClientPauseTest {
     ClientPause earlier = pause("ann");
     pause("bob").begin(api);
     assertThat(earlier.end(api).mayBePaused()).isTrue();
-    assertThat(ClientPause.find(api)).map(ClientPause::startedBy).hasValue("bob");
+    assertThat(ClientPause.readActive(api)).map(ClientPause::startedBy).hasValue("bob");
   }
 
   /** As Vault 1.5 does. */
@@ -92,7 +92,7 @@ final class ClientPauseTest {
     assertThat(pause.end(api).quotasNotReverted()).containsExactly(FIRST);
 
     assertThat(rates()).containsExactly(0.0001, 20.0);
-    assertThat(ClientPause.find(api)).as("for the next try").isPresent();
+    assertThat(ClientPause.readActive(api)).as("for the next try").isPresent();
 
     api.delete(FIRST);
     assertThat(pause.end(api).mayBePaused()).as("after the suggested deletion").isFalse();
@@ -109,7 +109,7 @@ final class ClientPauseTest {
             Json.of("rate_limit_exempt_paths", List.of("cubbyhole/vault-snapshot", CONFIG, ADDED)));
     assertThat(PauseState.endRestoredPause(api).mayBePaused()).isFalse();
     assertThat(cluster.data()).doesNotContainKey(ADDED);
-    assertThat(ClientPause.find(api)).isEmpty();
+    assertThat(ClientPause.readActive(api)).isEmpty();
   }
 
   @Test

@@ -30,18 +30,20 @@ final class RequiredCapabilitiesTest {
   }
 
   private static String namespaceBlock() {
-    Map<String, Set<String>> rules = RequiredCapabilities.UNDO.rulesIn("team/", List.of("secret/"));
+    Map<String, Set<String>> rules =
+        RequiredCapabilities.UNDO.rulesInNamespace("team/", List.of("secret/"));
     RequiredCapabilities.RESTORE
-        .rulesIn("team/", List.of())
+        .rulesInNamespace("team/", List.of())
         .forEach(
             (path, more) -> rules.computeIfAbsent(path, _ -> new LinkedHashSet<>()).addAll(more));
-    return "```hcl\n" + RequiredCapabilities.policy(rules) + "```";
+    return "```hcl\n" + RequiredCapabilities.formatPolicy(rules) + "```";
   }
 
   private static String block(RequiredCapabilities task) {
     boolean writesItems = task == RequiredCapabilities.PAUSE || task == RequiredCapabilities.UNDO;
     return "```hcl\n"
-        + RequiredCapabilities.policy(task.rules(writesItems ? List.of("secret/") : List.of()))
+        + RequiredCapabilities.formatPolicy(
+            task.rules(writesItems ? List.of("secret/") : List.of()))
         + "```";
   }
 }

@@ -58,7 +58,7 @@ final class TargetClusterTest {
                   "{'config':{'servers':[{'node_id':'a','address':'a:8201','leader':true,'voter':true},{'node_id':'b','address':'b:8201','leader':false,'voter':true}]}}"))
           .answer("/v1/sys/ha-status", nodes(active), nodes(active), nodes(active, standby));
 
-      assertThat(TargetCluster.read(session(client, node)).standbys())
+      assertThat(TargetCluster.read(session(client, node)).standbyAddresses())
           .isEqualTo(Map.of("b", URI.create("https://b.example.com:8200")));
     }
   }

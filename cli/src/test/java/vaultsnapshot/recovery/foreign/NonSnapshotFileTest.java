@@ -210,7 +210,7 @@ printf '7z\\274\\257' # 1
     make("(%s) > \"$F\"".formatted(recipe));
     try (InputStream file = Files.newInputStream(folder.resolve(NAME))) {
       ExplainedException refusal =
-          NonSnapshotFile.findRefusal(file, NAME, "", folder).orElseThrow();
+          NonSnapshotFile.findUnusableFileError(file, NAME, "", folder).orElseThrow();
       assertThat(refusal instanceof DamagedArchiveException ? 1 : 3).isEqualTo(exitCode);
     }
   }
@@ -220,7 +220,7 @@ printf '7z\\274\\257' # 1
     make("xz < raft.snap > \"$F\"");
     try (InputStream file = Files.newInputStream(folder.resolve(NAME))) {
       assertThat(
-              NonSnapshotFile.findRefusal(file, "s3://old/a", " --profile prod", folder)
+              NonSnapshotFile.findUnusableFileError(file, "s3://old/a", " --profile prod", folder)
                   .orElseThrow())
           .hasMessageContaining("\n  aws s3 cp s3://old/a packed.snap --profile prod\n");
     }
@@ -297,12 +297,14 @@ printf '7z\\274\\257' # 1
   }
 
   private Optional<String> refusal(InputStream file) throws IOException {
-    return NonSnapshotFile.findRefusal(file, "file", "", folder).map(Throwable::getMessage);
+    return NonSnapshotFile.findUnusableFileError(file, "file", "", folder)
+        .map(Throwable::getMessage);
   }
 
   private Optional<String> refusal(String name) throws IOException {
     try (InputStream file = Files.newInputStream(folder.resolve(name))) {
-      return NonSnapshotFile.findRefusal(file, name, "", folder).map(Throwable::getMessage);
+      return NonSnapshotFile.findUnusableFileError(file, name, "", folder)
+          .map(Throwable::getMessage);
     }
   }
 

@@ -113,7 +113,7 @@ final class TimeMatchTest {
     if (match.skippedFiles().isEmpty()) {
       return Reaction.QUIET;
     }
-    return match.skippedFilesThatForbidFallback().isEmpty() ? Reaction.WARNS : Reaction.REFUSES;
+    return match.filesForbiddingFallback().isEmpty() ? Reaction.WARNS : Reaction.REFUSES;
   }
 
   private void storeSnapshot(String key, Instant takenAt, Instant storedAt) {

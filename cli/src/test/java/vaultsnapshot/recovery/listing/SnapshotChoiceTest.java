@@ -55,7 +55,7 @@ final class SnapshotChoiceTest {
     storeWithALateEvent();
     assertThat(
             new SnapshotPageReader(catalog, "prod", _ -> {})
-                .page(Optional.empty(), Optional.empty(), 3)
+                .readPage(Optional.empty(), Optional.empty(), 3)
                 .entries())
         .extracting(entry -> entry.takenAt().toString())
         .contains("2026-11-22T08:00:04Z");
@@ -126,7 +126,7 @@ final class SnapshotChoiceTest {
 
   private List<SnapshotPage.Entry> page() throws Exception {
     return new SnapshotPageReader(catalog, "prod", _ -> {})
-        .page(Optional.empty(), Optional.empty(), 20)
+        .readPage(Optional.empty(), Optional.empty(), 20)
         .entries();
   }
 }

@@ -18,8 +18,8 @@ import vaultsnapshot.recovery.snapshot.items.ItemTable;
 
 final class FieldMergeTest {
   private static final FieldRules APP_ROLE =
-      ItemTable.find("auth/approle", "role/web").fieldRules();
-  private static final FieldRules LDAP = ItemTable.find("auth/ldap", "config").fieldRules();
+      ItemTable.findRow("auth/approle", "role/web").fieldRules();
+  private static final FieldRules LDAP = ItemTable.findRow("auth/ldap", "config").fieldRules();
   private static final int SAMPLES = 3_000;
 
   @ParameterizedTest
@@ -55,7 +55,7 @@ final class FieldMergeTest {
   void roleIsMergedFieldByField(
       String from, String to, String now, String afterwards, String conflicts) {
     FieldMerge.Result result =
-        FieldMerge.of(APP_ROLE, fields(from), fields(to), fields(now), false);
+        FieldMerge.merge(APP_ROLE, fields(from), fields(to), fields(now), false);
 
     assertThat(APP_ROLE.differingFields(result.fields(), fields(afterwards))).isEmpty();
     assertThat(String.join(" ", result.conflicts())).isEqualTo(conflicts);
@@ -80,10 +80,10 @@ final class FieldMergeTest {
   void nameAddressAndPasswordBelongTogether(
       String from, String to, String now, boolean oldCredentials, String afterwards, String bound) {
     FieldMerge.Result result =
-        FieldMerge.of(LDAP, fields(from), fields(to), fields(now), oldCredentials);
+        FieldMerge.merge(LDAP, fields(from), fields(to), fields(now), oldCredentials);
 
     assertThat(result.fields()).isEqualTo(fields(afterwards));
-    assertThat(String.join(" ", result.boundToPassword())).isEqualTo(bound);
+    assertThat(String.join(" ", result.fieldsBoundToPassword())).isEqualTo(bound);
   }
 
   /** Terraform compares the order too. */
@@ -92,13 +92,13 @@ final class FieldMergeTest {
     JsonObject from = fields("token_policies=a+b");
     JsonObject to = fields("token_policies=b");
 
-    assertThat(FieldMerge.of(APP_ROLE, from, to, to, false).fields()).isEqualTo(from);
+    assertThat(FieldMerge.merge(APP_ROLE, from, to, to, false).fields()).isEqualTo(from);
   }
 
   @Test
   void withoutLaterWorkAllGoesBack() {
     forRandomStates((from, to, _) -> {
-      FieldMerge.Result result = FieldMerge.of(LDAP, from, to, to, true);
+      FieldMerge.Result result = FieldMerge.merge(LDAP, from, to, to, true);
       assertThat(LDAP.differingFields(result.fields(), from)).isEmpty();
       assertThat(result.conflicts()).isEmpty();
     });
@@ -107,18 +107,18 @@ final class FieldMergeTest {
   @Test
   void secondMergeWritesNothingAndHasTheSameConflicts() {
     forRandomStates((from, to, now) -> {
-      FieldMerge.Result first = FieldMerge.of(LDAP, from, to, now, false);
-      FieldMerge.Result second = FieldMerge.of(LDAP, from, to, first.fields(), false);
+      FieldMerge.Result first = FieldMerge.merge(LDAP, from, to, now, false);
+      FieldMerge.Result second = FieldMerge.merge(LDAP, from, to, first.fields(), false);
       assertThat(second.needsWrite()).isFalse();
       assertThat(second.conflicts()).isEqualTo(first.conflicts());
-      assertThat(second.boundToPassword()).isEqualTo(first.boundToPassword());
+      assertThat(second.fieldsBoundToPassword()).isEqualTo(first.fieldsBoundToPassword());
     });
   }
 
   @Test
   void eachFieldKeepsLaterWorkAndIsUndoneOrNamed() {
     forRandomStates((from, to, now) -> {
-      FieldMerge.Result result = FieldMerge.of(LDAP, from, to, now, false);
+      FieldMerge.Result result = FieldMerge.merge(LDAP, from, to, now, false);
       List<String> written = LDAP.differingFields(now, result.fields());
       List<String> left =
           new ArrayList<>(
@@ -127,7 +127,7 @@ final class FieldMergeTest {
       assertThat(LDAP.differingFields(written, to, now)).isSubsetOf("token_policies");
       assertThat(left)
           .containsExactlyInAnyOrderElementsOf(
-              Stream.concat(result.conflicts().stream(), result.boundToPassword().stream())
+              Stream.concat(result.conflicts().stream(), result.fieldsBoundToPassword().stream())
                   .toList());
       for (String policy : List.of("a", "b")) {
         Predicate<JsonObject> has = state -> Json.texts(state, "token_policies").contains(policy);
@@ -142,7 +142,7 @@ final class FieldMergeTest {
   void otherSettingsAreThoseOfOneState() {
     List<String> others = List.of("userdn", "groupdn");
     forRandomStates((from, to, now) -> {
-      JsonObject merged = FieldMerge.of(LDAP, from, to, now, false).fields();
+      JsonObject merged = FieldMerge.merge(LDAP, from, to, now, false).fields();
       assertThat(List.of(from, now))
           .anyMatch(state -> LDAP.differingFields(others, state, merged).isEmpty());
     });
@@ -207,10 +207,10 @@ final class FieldMergeTest {
   void policiesOfALoginGoBackOnlyWithItsSettings(
       String from, String to, String now, String afterwards, String settings) {
     FieldMerge.Result result =
-        FieldMerge.ofAuthItem(APP_ROLE, fields(from), fields(to), fields(now), false);
+        FieldMerge.mergeAuthItem(APP_ROLE, fields(from), fields(to), fields(now), false);
 
     assertThat(APP_ROLE.differingFields(result.fields(), fields(afterwards))).isEmpty();
-    assertThat(String.join(" ", result.boundToSettings())).isEqualTo(settings);
+    assertThat(String.join(" ", result.settingsBlockingPolicies())).isEqualTo(settings);
   }
 
   @Test
@@ -218,6 +218,7 @@ final class FieldMergeTest {
     JsonObject old = Json.of("policies", "web");
     JsonObject now = Json.of("policies", "web,admin");
 
-    assertThat(FieldMerge.of(FieldRules.ofApi(), old, now, now, false).fields()).isEqualTo(old);
+    assertThat(FieldMerge.merge(FieldRules.forApiFormat(), old, now, now, false).fields())
+        .isEqualTo(old);
   }
 }

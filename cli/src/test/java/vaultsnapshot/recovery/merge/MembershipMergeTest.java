@@ -171,7 +171,7 @@ final class MembershipMergeTest {
     List<Membership> links =
         List.of(new Membership("G", "H", true), new Membership("G", "A", false));
 
-    assertThat(Membership.subgroupsIn(links)).containsExactly("H");
+    assertThat(Membership.subgroupIdsIn(links)).containsExactly("H");
   }
 
   @Test

@@ -47,7 +47,7 @@ final class RecreatedIdentitiesTest {
   void onlyATrueCopyStandsForItsOriginal(
       String snapshot, String now, String options, String copies) {
     List<String> found =
-        recover(snapshot, now, options).recreatedIds().entrySet().stream()
+        recover(snapshot, now, options).recreatedIdByOriginalId().entrySet().stream()
             .map(copy -> copy.getKey() + "=" + copy.getValue())
             .sorted()
             .toList();
@@ -70,9 +70,9 @@ final class RecreatedIdentitiesTest {
     Identity original =
         SampleState.of(snapshot).identitiesIn("logical/identity/").get("A").orElseThrow();
 
-    assertThat(recover(snapshot, "entity B ann", "").resultOf(original).map(Identity::id))
+    assertThat(recover(snapshot, "entity B ann", "").identityAfterMerge(original).map(Identity::id))
         .contains("B");
-    assertThat(recover(snapshot, "entity B ann +b", "").resultOf(original)).isEmpty();
+    assertThat(recover(snapshot, "entity B ann +b", "").identityAfterMerge(original)).isEmpty();
   }
 
   @Test
@@ -93,7 +93,8 @@ final class RecreatedIdentitiesTest {
             "entity B ann; group G g; group H h @B",
             "overwrite path:group/");
 
-    assertThat(merged.afterwards().get("G").orElseThrow().members()).containsExactly("B");
-    assertThat(merged.afterwards().get("H").orElseThrow().members()).isEmpty();
+    assertThat(merged.identitiesAfterMerge().get("G").orElseThrow().memberIds())
+        .containsExactly("B");
+    assertThat(merged.identitiesAfterMerge().get("H").orElseThrow().memberIds()).isEmpty();
   }
 }

@@ -133,7 +133,7 @@ final class SecretMergeTest {
     SecretState old = secret.withValue(Json.of("user", "ann", "password", "a"));
     SecretState now = secret.withValue(Json.of("user", "ann", "password", "b"));
 
-    assertThat(now.hash()).isNotEqualTo(old.hash());
+    assertThat(now.valueHash()).isNotEqualTo(old.valueHash());
     assertThat(now.entryHashes().get("user")).isEqualTo(old.entryHashes().get("user"));
     assertThat(now.entryHashes().get("password")).isNotEqualTo(old.entryHashes().get("password"));
   }
@@ -235,7 +235,7 @@ final class SecretMergeTest {
 
     MergeResult merge =
         MergeResult.of(states, SampleMerge.selection(""))
-            .downgradingEditsOutsideWindow(states, times);
+            .withOutsideWindowEditsAsNotes(states, times);
 
     assertThat(SampleMerge.describe(merge)).isEqualTo(result);
   }

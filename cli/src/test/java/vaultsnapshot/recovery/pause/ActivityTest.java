@@ -48,7 +48,9 @@ final class ActivityTest {
     "database.UpdateUser, db/ (2 changed users)"
   })
   void writeIsNamedWithItsEngine(String counter, String expected) {
-    assertThat(of(Map.of(counter, 2L, "route.read.db-", 1L, "route.read.auth-token-", 1L)).writes())
+    assertThat(
+            of(Map.of(counter, 2L, "route.read.db-", 1L, "route.read.auth-token-", 1L))
+                .writeDescriptions())
         .containsExactly(expected);
   }
 

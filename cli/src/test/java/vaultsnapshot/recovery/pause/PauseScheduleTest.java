@@ -27,8 +27,8 @@ final class PauseScheduleTest {
   @Test
   void quietClusterWaitsForNothingUntilItsLastAttempt() {
     expire("db/creds/app", true, IntStream.of(-3_600, 1_800));
-    assertThat(schedule().expectedLength()).hasSeconds(7);
-    assertThat(schedule().start(NOW)).isEqualTo(NOW);
+    assertThat(schedule().expectedDowntime()).hasSeconds(7);
+    assertThat(schedule().earliestStart(NOW)).isEqualTo(NOW);
     assertThat(IntStream.of(1, 2, 3).filter(attempt -> schedule().usesCounters(attempt, NOW)))
         .containsExactly(3);
     assertThat(schedule().usesCounters(1, NOW.plusSeconds(1_799))).as("much later").isTrue();
@@ -37,10 +37,10 @@ final class PauseScheduleTest {
   @Test
   void estimateOfABusyClusterIncludesTheWaitForTheCounters() {
     expire("db/creds/app", true, IntStream.range(0, 600));
-    assertThat(schedule().expectedLength()).hasSeconds(18);
-    assertThat(schedule().longestLength()).hasSeconds(18 + 2 * 22);
+    assertThat(schedule().expectedDowntime()).hasSeconds(18);
+    assertThat(schedule().longestDowntime()).hasSeconds(18 + 2 * 22);
     assertThat(schedule().wouldAbortEveryAttempt()).isFalse();
-    assertThat(schedule().start(NOW)).isEqualTo(NOW);
+    assertThat(schedule().earliestStart(NOW)).isEqualTo(NOW);
   }
 
   @Test
@@ -48,8 +48,8 @@ final class PauseScheduleTest {
     problem = Optional.of(UnusableReason.UNREADABLE);
     expire("db/creds/app", false, IntStream.range(0, 600).filter(end -> end < 30 || end > 40));
     assertThat(schedule().wouldAbortEveryAttempt()).isFalse();
-    assertThat(schedule().start(NOW)).isEqualTo(NOW.plusSeconds(31));
-    assertThat(schedule().expectedLength()).hasSeconds(7);
+    assertThat(schedule().earliestStart(NOW)).isEqualTo(NOW.plusSeconds(31));
+    assertThat(schedule().expectedDowntime()).hasSeconds(7);
   }
 
   @Test
@@ -57,24 +57,24 @@ final class PauseScheduleTest {
     problem = Optional.of(UnusableReason.UNREADABLE);
     expire("db/creds/app", false, IntStream.range(0, 600));
     assertThat(schedule().wouldAbortEveryAttempt()).isTrue();
-    assertThat(schedule().attempts()).isOne();
-    assertThat(schedule().longestLength()).isEqualTo(schedule().expectedLength());
+    assertThat(schedule().maxAttempts()).isOne();
+    assertThat(schedule().longestDowntime()).isEqualTo(schedule().expectedDowntime());
   }
 
   @Test
   void onlyRenewableLeasesWithinThePauseAreCounted() {
     expire("db/creds/app", true, IntStream.of(-1, 1, 1, 9, 11));
     expire("db/creds/job", false, IntStream.of(2));
-    assertThat(expiries.renewableWithin(Duration.ofSeconds(10)))
+    assertThat(expiries.countRenewableWithin(Duration.ofSeconds(10)))
         .isEqualTo(Map.of("db/creds/app", 3L));
   }
 
   @Test
   void pauseBeginsAfterARotationThatItWouldMeet() {
     rotate(Optional.of(NOW.plusSeconds(3)), Duration.ofMinutes(10));
-    assertThat(schedule().start(NOW)).isEqualTo(NOW.plusSeconds(3).plus(DELAY));
-    assertThat(schedule().start(NOW.plusSeconds(20))).isEqualTo(NOW.plusSeconds(20));
-    assertThat(schedule().start(NOW.plusSeconds(600)))
+    assertThat(schedule().earliestStart(NOW)).isEqualTo(NOW.plusSeconds(3).plus(DELAY));
+    assertThat(schedule().earliestStart(NOW.plusSeconds(20))).isEqualTo(NOW.plusSeconds(20));
+    assertThat(schedule().earliestStart(NOW.plusSeconds(600)))
         .as("the following one")
         .isEqualTo(NOW.plusSeconds(603).plus(DELAY).plus(DELAY));
     assertThat(schedule().cannotAvoidRotation()).isFalse();
@@ -85,7 +85,7 @@ final class PauseScheduleTest {
     rotate(Optional.of(NOW), Duration.ofSeconds(5));
     assertThat(schedule().cannotAvoidRotation()).isTrue();
     assertThat(schedule().wouldAbortEveryAttempt()).isFalse();
-    assertThat(schedule().start(NOW)).isEqualTo(NOW);
+    assertThat(schedule().earliestStart(NOW)).isEqualTo(NOW);
   }
 
   @Test
@@ -112,7 +112,7 @@ final class PauseScheduleTest {
                       .allMatch(each ->
                           !each.to().isAfter(start) || !each.from().isBefore(start.plus(length))))
               .findFirst();
-      assertThat(BusyTime.firstGap(busyTimes.stream(), length, NOW, NOW.plusSeconds(40)))
+      assertThat(BusyTime.startOfFirstGap(busyTimes.stream(), length, NOW, NOW.plusSeconds(40)))
           .isEqualTo(expected);
     }
   }
@@ -121,7 +121,8 @@ final class PauseScheduleTest {
     seconds
         .mapToObj(second -> Optional.of(NOW.plusSeconds(second)))
         .forEach(end ->
-            expiries.add(new Lease(false, "", path + "/id", Optional.empty(), end, isRenewable)));
+            expiries.addIfWithinHorizon(
+                new Lease(false, "", path + "/id", Optional.empty(), end, isRenewable)));
   }
 
   private void rotate(Optional<Instant> due, Duration period) {

@@ -70,10 +70,10 @@ final class PausedRestoreTest {
 
   @Test
   void estimateGrowsWithTheTimeForThePlansSnapshot() throws Exception {
-    assertThat(plan().schedule().expectedLength())
+    assertThat(plan().schedule().expectedDowntime())
         .isBetween(Duration.ofSeconds(2), Duration.ofSeconds(10));
     downloadTime = Duration.ofMinutes(1);
-    assertThat(plan().schedule().expectedLength())
+    assertThat(plan().schedule().expectedDowntime())
         .isBetween(Duration.ofSeconds(90), Duration.ofMinutes(4));
   }
 
@@ -85,11 +85,11 @@ final class PausedRestoreTest {
 
     PausePlan plan = plan();
 
-    assertThat(plan.schedule().expectedLength().toSeconds()).isBetween(37L, 42L);
+    assertThat(plan.schedule().expectedDowntime().toSeconds()).isBetween(37L, 42L);
     assertThat(plan.warnings()).singleElement().isInstanceOf(TargetWarning.SlowUpload.class);
-    assertThat(plan.schedule().network().backlogAfter(Duration.ofSeconds(1)).toMillis())
+    assertThat(plan.schedule().network().bufferDrainTime(Duration.ofSeconds(1)).toMillis())
         .isBetween(1_600L, 1_700L);
-    assertThat(plan.schedule().network().backlogAfter(Duration.ofSeconds(33))).isZero();
+    assertThat(plan.schedule().network().bufferDrainTime(Duration.ofSeconds(33))).isZero();
   }
 
   @Test
@@ -117,7 +117,8 @@ final class PausedRestoreTest {
     PausePlan plan = plan();
     runFor(Duration.ofSeconds(60));
     actions.put(RestoreStage.PAUSING, () -> runFor(Duration.ofSeconds(12)));
-    assertThat(run(plan, false).length()).isBetween(Duration.ofSeconds(12), Duration.ofSeconds(30));
+    assertThat(run(plan, false).duration())
+        .isBetween(Duration.ofSeconds(12), Duration.ofSeconds(30));
   }
 
   @Test
@@ -182,7 +183,7 @@ final class PausedRestoreTest {
     cluster.running().put("id", "sys/monitor");
     PauseResult result = run(true);
     assertThatThrownBy(result::requireSuccess).hasMessageContaining("PUT sys/monitor");
-    assertThat(result.pause()).isEqualTo(PauseState.NONE);
+    assertThat(result.pauseState()).isEqualTo(PauseState.NONE);
     assertThat(stages).isEmpty();
   }
 
@@ -212,7 +213,7 @@ final class PausedRestoreTest {
         });
     PauseResult result = run(true);
     assertEnded(result, RestoreEffect.APPLIED);
-    assertThat(result.activity().writes()).containsExactly("secret/ (1 request)");
+    assertThat(result.activity().writeDescriptions()).containsExactly("secret/ (1 request)");
     assertThat(result.activity().inFlightRequests()).containsExactly("PUT " + SLOW);
   }
 
@@ -223,7 +224,7 @@ final class PausedRestoreTest {
     assertEnded(result, RestoreEffect.APPLIED);
     assertThat(disturbances).isEmpty();
     assertThat(result.hasLostWrites()).isFalse();
-    assertThat(result.length()).isLessThanOrEqualTo(Duration.ofSeconds(12));
+    assertThat(result.duration()).isLessThanOrEqualTo(Duration.ofSeconds(12));
   }
 
   @Test
@@ -256,7 +257,7 @@ final class PausedRestoreTest {
 
     assertEnded(result, RestoreEffect.APPLIED);
     assertThat(stops.getFirst()).isBetween(50L, 1_750L);
-    assertThat(result.length()).isLessThan(Duration.ofSeconds(15));
+    assertThat(result.duration()).isLessThan(Duration.ofSeconds(15));
   }
 
   private List<Long> recordStopsAfter(Instant tick) {
@@ -277,7 +278,7 @@ final class PausedRestoreTest {
   void busyClusterGoesOnAtOnceIfTheIndexHasNotMoved() throws Exception {
     makeBusy(Map.of());
     actions.clear();
-    assertThat(run(false).length()).isLessThanOrEqualTo(Duration.ofSeconds(2));
+    assertThat(run(false).duration()).isLessThanOrEqualTo(Duration.ofSeconds(2));
   }
 
   @Test
@@ -292,7 +293,9 @@ final class PausedRestoreTest {
     actions.put(
         RestoreStage.REPEATING, () -> actions.put(RestoreStage.SENDING, cluster::writeByItself));
     assertEnded(run(false), RestoreEffect.APPLIED);
-    assertThat(disturbances).flatMap(Activity::writes).containsExactly("secret/ (1 request)");
+    assertThat(disturbances)
+        .flatMap(Activity::writeDescriptions)
+        .containsExactly("secret/ (1 request)");
   }
 
   @Test
@@ -335,7 +338,7 @@ final class PausedRestoreTest {
     makeBusy(Map.of());
     cluster.onDownload(cluster::hideMetrics);
     assertEnded(run(false), RestoreEffect.UNCHANGED);
-    assertThat(disturbances).map(Activity::unknownWrites).containsExactly(1L, 1L, 1L);
+    assertThat(disturbances).map(Activity::unknownWriteCount).containsExactly(1L, 1L, 1L);
   }
 
   @Test
@@ -356,7 +359,8 @@ final class PausedRestoreTest {
     PausePlan plan = plan();
     cluster.serve(OpenableSnapshots.archiveWith(ldapRoleDueIn(Duration.ofSeconds(10))));
     assertEnded(run(plan, false), RestoreEffect.UNCHANGED);
-    assertThat(disturbances.getFirst().writes()).containsExactly("ldap/static-role/app (rotation)");
+    assertThat(disturbances.getFirst().writeDescriptions())
+        .containsExactly("ldap/static-role/app (rotation)");
   }
 
   @Test
@@ -372,7 +376,7 @@ final class PausedRestoreTest {
     cluster.data().put("sys/quotas/rate-limit/new", Json.of("path", "", "rate", 5));
     PauseResult result = run(plan, false);
     assertThatThrownBy(result::requireSuccess).hasMessageContaining("rate limits have changed");
-    assertThat(result.pause()).isEqualTo(PauseState.NONE);
+    assertThat(result.pauseState()).isEqualTo(PauseState.NONE);
   }
 
   @Test
@@ -391,7 +395,7 @@ final class PausedRestoreTest {
     });
     PauseResult result = run(false);
     assertThatThrownBy(result::requireSuccess).hasMessageContaining("still has its old data");
-    assertThat(result.pause().clients()).isEqualTo(Clients.PAUSE_ENDED);
+    assertThat(result.pauseState().clients()).isEqualTo(Clients.PAUSE_ENDED);
     assertThat(pausedFor).isBetween(Duration.ofSeconds(30), Duration.ofSeconds(35));
   }
 
@@ -409,7 +413,7 @@ final class PausedRestoreTest {
     PauseResult result = run(false);
 
     assertThatThrownBy(result::requireSuccess).hasMessageContaining("audit device");
-    assertThat(result.pause()).isEqualTo(PauseState.UNKNOWN);
+    assertThat(result.pauseState()).isEqualTo(PauseState.UNKNOWN);
     assertThat(reported).containsExactly(result.failure());
   }
 
@@ -456,7 +460,7 @@ final class PausedRestoreTest {
   void interruptionGivesUpInTimeToSaySo() throws Exception {
     actions.put(RestoreStage.SENDING, () -> cluster.stop(0));
     actions.put(RestoreStage.ENDING_PAUSE, () -> Thread.currentThread().interrupt());
-    assertThat(run(false).pause()).isEqualTo(PauseState.UNKNOWN);
+    assertThat(run(false).pauseState()).isEqualTo(PauseState.UNKNOWN);
     assertThat(stages).endsWith(RestoreStage.ENDING_PAUSE_FIRST);
     assertThat(pausedFor).isLessThan(Duration.ofSeconds(15));
   }
@@ -493,21 +497,21 @@ final class PausedRestoreTest {
   private void assertEnded(PauseResult result, RestoreEffect effect) throws Exception {
     assertThat(result.effect()).as(result::toString).isEqualTo(effect);
     assertThat(cluster.restores()).isEqualTo(effect == RestoreEffect.UNCHANGED ? 0 : 1);
-    assertThat(result.pause().clients()).isEqualTo(Clients.PAUSE_ENDED);
-    assertThat(RateLimits.read(DataApi.of(cluster.session(), "")).limits()).isEmpty();
-    assertThat(ClientPause.find(DataApi.of(cluster.session(), ""))).isEmpty();
+    assertThat(result.pauseState().clients()).isEqualTo(Clients.PAUSE_ENDED);
+    assertThat(RateLimits.read(DataApi.of(cluster.session(), "")).quotasByPath()).isEmpty();
+    assertThat(ClientPause.readActive(DataApi.of(cluster.session(), ""))).isEmpty();
   }
 
   private PausePlan plan() throws IOException, InterruptedException {
     cluster.data().put("sys/plugins/catalog", Json.of("secret", List.of("kv")));
     OpenSnapshot current =
         OpenableSnapshots.sealed(archive)
-            .unseal(SealKeyUnwrapper.of(OpenableSnapshots.shamirKey()));
+            .unseal(SealKeyUnwrapper.forKey(OpenableSnapshots.shamirKey()));
     OpenSnapshot older =
         OpenableSnapshots.sealed(OpenableSnapshots.read("before-disable.snap")).unsealWith(current);
     NamespacedMount gone =
         new NamespacedMount("", older.namespace("").mountOf("gone/").orElseThrow());
-    return PausePlan.of(
+    return PausePlan.prepare(
         new CurrentCluster(
             cluster.session(),
             cluster.target(),
@@ -526,7 +530,7 @@ final class PausedRestoreTest {
 
   private PauseResult run(PausePlan plan, boolean mayLoseWrites) throws IOException {
     Path backup = Files.createFile(folder.resolve("backup.snap"));
-    PausePlan chosen = mayLoseWrites ? plan.allowingLostWrites() : plan;
+    PausePlan chosen = mayLoseWrites ? plan.withLostWritesAllowed() : plan;
     return new PausedRestore(cluster.session(), chosen, new Listener(), cluster.polling())
         .run(new PausedRestore.Options("ann", backup, folder));
   }
@@ -558,7 +562,7 @@ final class PausedRestoreTest {
     }
 
     @Override
-    public void onCannotEndYet(Optional<Exception> first, IOException reason) {
+    public void onCannotEndPauseYet(Optional<Exception> first, IOException reason) {
       reported.add(first);
       reasons.add(reason);
     }

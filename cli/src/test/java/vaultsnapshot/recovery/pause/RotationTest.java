@@ -25,7 +25,7 @@ final class RotationTest {
         "{'secret_key':'CANARY','expiration':'2026-12-01T01:00:00Z'}"
       })
   void eachFormSaysWhenItIsDue(String stored) throws Exception {
-    assertThat(read(stored).due()).hasValue(DUE);
+    assertThat(read(stored).scheduledAt()).hasValue(DUE);
     assertThat(read(stored).mayRunBy(DUE.minusSeconds(1))).isFalse();
     assertThat(read(stored).mayRunBy(DUE)).isTrue();
   }

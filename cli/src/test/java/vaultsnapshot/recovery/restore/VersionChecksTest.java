@@ -69,8 +69,8 @@ final class VersionChecksTest {
     TargetCluster simulated = cluster.target();
     TargetCluster target =
         new TargetCluster(
-            new ActiveNode(simulated.address(), "id", running, 0, "shamir", 1, 1),
-            simulated.address(),
+            new ActiveNode(simulated.advertisedAddress(), "id", running, 0, "shamir", 1, 1),
+            simulated.advertisedAddress(),
             Map.of(),
             Set.of(),
             simulated.hostNames(),
@@ -82,9 +82,10 @@ final class VersionChecksTest {
             simulated.plugins());
     OpenSnapshot fresh = OpenableSnapshots.openBao();
     IncomingSnapshot incoming =
-        new IncomingSnapshot.MadeForTarget(snapshot, MountTableSize.with(fresh, List.of()), fresh);
+        new IncomingSnapshot.MadeForTarget(
+            snapshot, MountTableSize.afterAdding(fresh, List.of()), fresh);
     return TargetCheck.runAll(cluster.session(), target, incoming).stream()
-        .map(WarningTexts::inPlan)
+        .map(WarningTexts::riskAndAdvice)
         .toList();
   }
 

@@ -98,7 +98,7 @@ final class SavedPlanCheckTest {
             .collect(
                 Collectors.toMap(
                     PlannedChange::path,
-                    each -> MACS.ofChange(each.path(), each.liveValuesHash())));
+                    each -> MACS.macOfChange(each.path(), each.liveValuesHash())));
     return new SavedPlanCheck(
         new ApprovedPlan(
             saved,
@@ -106,7 +106,9 @@ final class SavedPlanCheckTest {
             excluded,
             excludedInRequest,
             Optional.of(
-                    isOfVersion04 ? MACS.ofExclusions(excluded, "") : MACS.ofExclusions(excluded))
+                    isOfVersion04
+                        ? MACS.macOfExclusions(excluded, "")
+                        : MACS.macOfExclusions(excluded))
                 .filter(_ -> !isLegacy)),
         MACS,
         isUndo);
@@ -114,22 +116,22 @@ final class SavedPlanCheckTest {
 
   /** Returns the facts of a file that this version has saved with one change. */
   private static ReviewedFacts reviewing(PlannedChange change) {
-    Map<FullPath, String> macs = Map.of(change.path(), MACS.ofChange(change));
-    Optional<String> excludedMac = Optional.of(MACS.ofExclusions(Set.of()));
+    Map<FullPath, String> macs = Map.of(change.path(), MACS.macOfChange(change));
+    Optional<String> excludedMac = Optional.of(MACS.macOfExclusions(Set.of()));
     return new ReviewedFacts(
         new ApprovedPlan(plan(change), macs, Set.of(), Set.of(), excludedMac), MACS, true);
   }
 
   /** Plans again as a planner would whose items are independent. */
   private List<Note.Code> outdated(Plan saved, Plan fresh) throws Exception {
-    PathsLeftOut leftOut = check(saved).findUnlisted(fresh);
+    PathsLeftOut leftOut = check(saved).findUnlistedPaths(fresh);
     Plan limited =
         new Plan(
             fresh.changes().stream().filter(each -> !leftOut.contains(each.path())).toList(),
             fresh.skipped().stream().filter(each -> !leftOut.contains(each.path())).toList(),
             fresh.notices(),
             0);
-    return check(saved).findOutdated(fresh, coverage, limited).stream()
+    return check(saved).findOutdatedReasons(fresh, coverage, limited).stream()
         .map(skip -> skip.reasons().getFirst().code())
         .toList();
   }
@@ -190,8 +192,8 @@ final class SavedPlanCheckTest {
   void secretWithAKeyNamedLikeRadiusPoliciesKeepsItsMac() {
     FieldDiff key = new FieldDiff.Sensitive("unregistered_user_policies", FieldDiff.Edit.ADD);
 
-    assertThat(MACS.ofChange(change(Action.UPDATE, "a", 1, key)))
-        .isEqualTo(MACS.ofChange(update("a")));
+    assertThat(MACS.macOfChange(change(Action.UPDATE, "a", 1, key)))
+        .isEqualTo(MACS.macOfChange(update("a")));
   }
 
   @Test
@@ -374,7 +376,7 @@ final class SavedPlanCheckTest {
 
   @Test
   void changeThatOnlyTheLimitedPlanHasIsRefused() throws Exception {
-    assertThat(check(plan()).findOutdated(plan(), coverage, plan(create("a"))))
+    assertThat(check(plan()).findOutdatedReasons(plan(), coverage, plan(create("a"))))
         .singleElement()
         .matches(skip -> skip.hasReason(ItemProblem.NOT_IN_SAVED_PLAN));
   }
@@ -401,18 +403,19 @@ final class SavedPlanCheckTest {
             update("pki/issuer/root", SideEffect.REBUILDS_CRL.note()));
     Plan saved = plan(change(Action.UPDATE, "kv/config", 1, LIFETIME), create("pki/"));
 
-    assertThat(check(saved).findUnlisted(fresh)).isEqualTo(PathsLeftOut.NOTHING);
+    assertThat(check(saved).findUnlistedPaths(fresh)).isEqualTo(PathsLeftOut.NOTHING);
     assertThat(outdated(saved, fresh)).isEmpty();
-    assertThat(check(plan(update("kv/config"))).findUnlisted(fresh).notInSavedPlan()).hasSize(2);
+    assertThat(check(plan(update("kv/config"))).findUnlistedPaths(fresh).notInSavedPlan())
+        .hasSize(2);
     excluded = Set.of(KV.resolve("a/b"));
-    assertThat(check(saved).findUnlisted(fresh)).isEqualTo(PathsLeftOut.excluding(excluded));
+    assertThat(check(saved).findUnlistedPaths(fresh)).isEqualTo(PathsLeftOut.excluding(excluded));
   }
 
   @Test
   void editedExclusionsAreRejected() {
     ApprovedPlan edited =
         new ApprovedPlan(
-            plan(), Map.of(), Set.of(KV), Set.of(), Optional.of(MACS.ofExclusions(Set.of())));
+            plan(), Map.of(), Set.of(KV), Set.of(), Optional.of(MACS.macOfExclusions(Set.of())));
 
     assertThatThrownBy(() -> new SavedPlanCheck(edited, MACS, true))
         .hasMessageContaining("--exclude");
@@ -493,7 +496,7 @@ final class SavedPlanCheckTest {
     Note loss = SideEffect.LOSES_VALUE.note();
     Plan fresh = plan(update("a", listed, loss));
 
-    assertThat(check(plan(update("a", listed))).findOutdated(fresh, coverage, fresh))
+    assertThat(check(plan(update("a", listed))).findOutdatedReasons(fresh, coverage, fresh))
         .flatExtracting(Skip::reasons)
         .containsExactly(ItemProblem.CHANGED_SINCE_SAVED.note(), loss);
   }
@@ -502,7 +505,7 @@ final class SavedPlanCheckTest {
   private record SampleRun(Plan plan, ComparedPaths comparedPaths, List<PlannedChange> followUps)
       implements Replannable<SampleRun> {
     @Override
-    public SampleRun leavingOut(PathsLeftOut paths) {
+    public SampleRun replanWithout(PathsLeftOut paths) {
       List<PlannedChange> rest =
           plan.changes().stream().filter(each -> !paths.contains(each.path())).toList();
       return new SampleRun(
@@ -524,9 +527,9 @@ final class SavedPlanCheckTest {
         RunLimitedToSavedPlan.of(new SampleRun(fresh, coverage, List.of()), check(saved));
 
     assertThat(limited.run().plan()).isEqualTo(plan(update("listed")));
-    assertThat(limited.outdated()).isEmpty();
-    assertThat(limited.unlisted()).containsExactly(new FullPath("new"));
-    assertThat(limited.unresolved())
+    assertThat(limited.outdatedReasons()).isEmpty();
+    assertThat(limited.unlistedPaths()).containsExactly(new FullPath("new"));
+    assertThat(limited.unresolvedFailures())
         .containsExactly(
             new Skip(
                 new FullPath("conflict"), Category.CONFLICT, ItemProblem.NOT_IN_SAVED_PLAN.note()));
@@ -538,14 +541,14 @@ final class SavedPlanCheckTest {
 
     assertThat(
             RunLimitedToSavedPlan.of(new SampleRun(plan(), coverage, List.of()), check(saved))
-                .unresolved())
+                .unresolvedFailures())
         .isEmpty();
   }
 
   @Test
   void macCoversTheStateAndTheContentsOfAMountThatMovesAside() {
-    PlannedChange reviewed = update("kv/").withMovedContents(Optional.of(new MountHash("a", "b")));
-    PlannedChange edited = update("kv/").withMovedContents(Optional.of(new MountHash("c", "d")));
+    PlannedChange reviewed = update("kv/").withMovedMountHash(Optional.of(new MountHash("a", "b")));
+    PlannedChange edited = update("kv/").withMovedMountHash(Optional.of(new MountHash("c", "d")));
 
     assertThat(reviewing(reviewed).wasReviewed(reviewed, reviewed)).isTrue();
     assertThat(reviewing(reviewed).wasReviewed(reviewed, edited)).isFalse();
@@ -555,7 +558,8 @@ final class SavedPlanCheckTest {
 
   @Test
   void macOfVersion04CoversTheExclusions() {
-    assertThat(MACS.ofExclusions(Set.of(KV), "")).isNotEqualTo(MACS.ofExclusions(Set.of(), ""));
+    assertThat(MACS.macOfExclusions(Set.of(KV), ""))
+        .isNotEqualTo(MACS.macOfExclusions(Set.of(), ""));
   }
 
   @Test
@@ -563,6 +567,7 @@ final class SavedPlanCheckTest {
     Plan followUp = plan(update("pki/issuer/root", SideEffect.REBUILDS_CRL.note()));
     SampleRun run = new SampleRun(plan(update("pki/issuer/root")), coverage, followUp.changes());
 
-    assertThat(RunLimitedToSavedPlan.of(run, check(plan(create("pki/")))).unlisted()).isEmpty();
+    assertThat(RunLimitedToSavedPlan.of(run, check(plan(create("pki/")))).unlistedPaths())
+        .isEmpty();
   }
 }

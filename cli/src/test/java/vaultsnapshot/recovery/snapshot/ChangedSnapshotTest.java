@@ -21,7 +21,7 @@ final class ChangedSnapshotTest {
   void recomputedChecksumsAreRefused() throws Exception {
     SealedSnapshot changed =
         sealed(OpenableSnapshots.changed(entries -> entries.remove(V1 + "x"), false));
-    assertThatThrownBy(() -> changed.unseal(SealKeyUnwrapper.of(shamirKey())))
+    assertThatThrownBy(() -> changed.unseal(SealKeyUnwrapper.forKey(shamirKey())))
         .isInstanceOf(DamagedArchiveException.class)
         .hasMessageContaining("changed after the cluster wrote it");
   }
@@ -41,11 +41,12 @@ final class ChangedSnapshotTest {
       throws Exception {
     try (OpenSnapshot intact =
         sealed(OpenableSnapshots.changed(entries -> {}, true))
-            .unseal(SealKeyUnwrapper.of(shamirKey()))) {
+            .unseal(SealKeyUnwrapper.forKey(shamirKey()))) {
       assertThat(OpenableSnapshots.secret(intact, "old/x").data().isEmpty()).isFalse();
     }
     try (OpenSnapshot changed =
-        sealed(OpenableSnapshots.changed(change, true)).unseal(SealKeyUnwrapper.of(shamirKey()))) {
+        sealed(OpenableSnapshots.changed(change, true))
+            .unseal(SealKeyUnwrapper.forKey(shamirKey()))) {
       assertThatThrownBy(() -> OpenableSnapshots.secret(changed, "old/x"))
           .isInstanceOf(DamagedArchiveException.class)
           .hasMessageContaining(V1 + "x");

@@ -89,7 +89,7 @@ final class RecordOrderTest {
   private SealedSnapshot readUnpacked(byte[] archive) throws IOException {
     try (StagedFile file = StagedFile.createIn(folder)) {
       UnpackedArchive unpacked = new UnpackedArchive(new ByteArrayInputStream(archive), file);
-      return new SealedSnapshot(() -> unpacked.open(_ -> {}, () -> {}));
+      return new SealedSnapshot(() -> unpacked.startPass(_ -> {}, () -> {}));
     }
   }
 }

@@ -43,7 +43,7 @@ final class SealedSnapshotTest {
                   entries.put(entry, value.toByteArray());
                 },
                 true));
-    assertThatThrownBy(() -> snapshot.unseal(SealKeyUnwrapper.of(shamirKey())))
+    assertThatThrownBy(() -> snapshot.unseal(SealKeyUnwrapper.forKey(shamirKey())))
         .isInstanceOf(ExplainedException.class)
         .hasMessageContaining("comes from Vault Enterprise");
   }
@@ -63,22 +63,22 @@ final class SealedSnapshotTest {
   @Test
   void combinedKeyIsTheRootKeyOfClustersFromBeforeVault13() throws Exception {
     SealedSnapshot old = sealed(read(BEFORE_1_3));
-    try (OpenSnapshot opened = old.unseal(SealKeyUnwrapper.of(shamirKey()))) {
+    try (OpenSnapshot opened = old.unseal(SealKeyUnwrapper.forKey(shamirKey()))) {
       assertThat(OpenableSnapshots.secret(opened, "secret/app/db").data().toString())
           .contains("third");
     }
-    assertThatThrownBy(() -> old.unseal(SealKeyUnwrapper.of(new byte[32])))
+    assertThatThrownBy(() -> old.unseal(SealKeyUnwrapper.forKey(new byte[32])))
         .isInstanceOf(WrongKeyException.class);
   }
 
   @Test
   void otherClustersTakeSnapshotsFromBeforeVault13() throws IOException {
-    OpenSnapshot recorded = sealed(read(BEFORE_1_3)).unseal(SealKeyUnwrapper.of(shamirKey()));
+    OpenSnapshot recorded = sealed(read(BEFORE_1_3)).unseal(SealKeyUnwrapper.forKey(shamirKey()));
     // The file was made from a newer snapshot. Servers write this entry only with a root key.
     OpenSnapshot old = new CraftedSnapshot(recorded).without("core/shamir-kek").open();
     OpenSnapshot target = OpenableSnapshots.openBao();
     byte[] moved = Rewrites.archive(old, target, SnapshotRewriter.Purpose.MOVE);
-    SealKeyUnwrapper targetKey = SealKeyUnwrapper.of(target.sealKeys().aesKey().clone());
+    SealKeyUnwrapper targetKey = SealKeyUnwrapper.forKey(target.sealKeys().aesKey().clone());
     assertThat(sealed(moved).unseal(targetKey).mounts()).isEqualTo(old.mounts());
     assertThatThrownBy(() -> Rewrites.prepare(target, old, SnapshotRewriter.Purpose.MOVE))
         .hasMessageContaining("vault operator rekey");

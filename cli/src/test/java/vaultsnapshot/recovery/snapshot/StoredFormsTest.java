@@ -39,11 +39,11 @@ final class StoredFormsTest {
     byte[] value = OpenableSnapshots.openBao().keyring().encrypt(key, content.getBytes(UTF_8));
     OpenSnapshot snapshot =
         OpenableSnapshots.sealed(OpenableSnapshots.changed(all -> all.put(key, value), true))
-            .unseal(SealKeyUnwrapper.of(OpenableSnapshots.shamirKey()));
+            .unseal(SealKeyUnwrapper.forKey(OpenableSnapshots.shamirKey()));
     assertThatThrownBy(
             () -> {
               snapshot.mounts();
-              snapshot.namespaces();
+              snapshot.namespacePaths();
               ServerVersion.of(snapshot);
             })
         .isInstanceOf(ExplainedException.class)
@@ -70,7 +70,7 @@ final class StoredFormsTest {
         Optional<Instant> deletion = KvMetadata.readDeletionTime(changed);
         KvMetadata metadata = KvMetadata.read("entry", changed);
         assertThat(deletion.isPresent()).isEqualTo(metadata.newestDeletionTime().isPresent());
-        metadata.undestroyedVersions().forEach(metadata::describe);
+        metadata.undestroyedVersions().forEach(metadata::apiMetadataOf);
         assertThat(metadata.settings().has("max_versions")).isTrue();
       } catch (ExplainedException unknown) {
         refused++;

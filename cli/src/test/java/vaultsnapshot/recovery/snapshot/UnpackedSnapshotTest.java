@@ -115,7 +115,8 @@ final class UnpackedSnapshotTest {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     KvSnapshot.write(out, 10_000);
     SealedSnapshot sealed = new SealedSnapshot(unpack(out.toByteArray()));
-    try (OpenSnapshot opened = sealed.unseal(SealKeyUnwrapper.of(OpenableSnapshots.shamirKey()))) {
+    try (OpenSnapshot opened =
+        sealed.unseal(SealKeyUnwrapper.forKey(OpenableSnapshots.shamirKey()))) {
       assertThat(reports).as("to open it").hasValueLessThan(8);
       assertThat(value(opened, KvSnapshot.path(0))).isEqualTo(KvSnapshot.VALUE);
       assertThat(reports).as("to read a secret").hasValueLessThan(24);
@@ -173,7 +174,7 @@ final class UnpackedSnapshotTest {
 
   private SealedSnapshot.Archive unpack(byte[] archive) throws IOException {
     UnpackedArchive unpacked = new UnpackedArchive(new ByteArrayInputStream(archive), file);
-    return () -> unpacked.open(_ -> reports.incrementAndGet(), () -> {});
+    return () -> unpacked.startPass(_ -> reports.incrementAndGet(), () -> {});
   }
 
   private static byte[] entry(String key, int valueBytes) {

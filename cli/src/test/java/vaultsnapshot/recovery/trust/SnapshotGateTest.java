@@ -42,7 +42,7 @@ final class SnapshotGateTest {
     SnapshotUnsealer unsealer =
         new SnapshotUnsealer(
             new KeyDialog(context),
-            _ -> new SpareKeySource.Found(List.of(), "none"),
+            _ -> new SpareKeySource.FoundSpareKeys(List.of(), "none"),
             NoAws.sealAccess()) {
           @Override
           public OpenSnapshot unsealOlder(SealedSnapshot older, OpenSnapshot newer) {

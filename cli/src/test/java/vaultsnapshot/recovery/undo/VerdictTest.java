@@ -36,7 +36,7 @@ final class VerdictTest {
   private static final Skip FAILED_WRITE = new Skip(POLICY, Category.FAILED, ERROR);
   private static final PlannedChange CHANGE =
       Difference.of(Difference.State.DIFFERENT, List.of())
-          .asChange(POLICY, Optional.empty(), false);
+          .toPlannedChange(POLICY, Optional.empty(), false);
 
   private static SnapshotDiff noLaterChanges;
   private static SnapshotDiff laterChanges;
@@ -61,7 +61,7 @@ final class VerdictTest {
     RunResult result = verdict("good").resultOf(plan(), run(FAILED_WRITE));
 
     assertThat(result.status()).isEqualTo(Status.COMPLETE);
-    assertThat(result.written()).containsExactly(POLICY);
+    assertThat(result.writtenPaths()).containsExactly(POLICY);
   }
 
   @Test
@@ -130,7 +130,7 @@ final class VerdictTest {
   private static void assertLeaves(RunResult result, Skip... remaining) {
     assertThat(result.remaining()).containsExactly(remaining);
     assertThat(result.status()).isEqualTo(Status.PARTIAL);
-    assertThat(result.written()).isEmpty();
+    assertThat(result.writtenPaths()).isEmpty();
   }
 
   private static UndoVerdict verdict(String textAfterwards) {
@@ -144,7 +144,7 @@ final class VerdictTest {
   }
 
   private static Skip conflict() {
-    return merge("edited").unreverted().getFirst().asSkip();
+    return merge("edited").unrevertedChanges().getFirst().asSkip();
   }
 
   private static Skip partlyWritten() {

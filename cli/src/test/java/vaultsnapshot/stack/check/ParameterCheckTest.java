@@ -46,7 +46,7 @@ final class ParameterCheckTest {
         .asMap()
         .forEach((name, parameter) -> {
           JsonElement value = parameter.getAsJsonObject().get("Default");
-          assertThat(TemplateDefaults.of(name))
+          assertThat(TemplateDefaults.defaultValue(name))
               .as(name)
               .isEqualTo(value == null ? "" : value.getAsString());
         });
@@ -127,6 +127,6 @@ final class ParameterCheckTest {
   private static SamEnvironment config(String parameters) throws Exception {
     String text = "[default.deploy.parameters]\nparameter_overrides = [" + parameters + "]\n";
     return new SamEnvironment(
-        Path.of("samconfig.toml"), new Toml("samconfig.toml", text), SamEnvironment.DEFAULT);
+        Path.of("samconfig.toml"), new Toml("samconfig.toml", text), SamEnvironment.DEFAULT_NAME);
   }
 }

@@ -26,13 +26,13 @@ final class StackCheckTest {
   })
   void allIsWellOnlyWithoutProblems(boolean passed, String result, boolean well) {
     List<StackFinding> findings =
-        StackCheck.findings(Json.of("checks", List.of(Json.of("result", result))));
-    assertThat(new Report(passed, findings, StackVersion.UNKNOWN).allIsWell()).isEqualTo(well);
+        StackCheck.parseFindings(Json.of("checks", List.of(Json.of("result", result))));
+    assertThat(new Report(passed, findings, StackVersion.UNKNOWN).hasNoProblems()).isEqualTo(well);
   }
 
   @Test
   void errorOfTheFunctionIsAFailedCheck() {
-    assertThat(StackCheck.findings(Json.of("errorMessage", "Task timed out")))
+    assertThat(StackCheck.parseFindings(Json.of("errorMessage", "Task timed out")))
         .containsExactly(
             new StackFinding(
                 Result.FAILED,
@@ -51,7 +51,7 @@ final class StackCheckTest {
   void mailNeedsAConfirmedSubscription(String email, String state, Result result, String text) {
     StackFinding finding =
         new AlarmTopicCheck(ParameterCheckTest.stack(Map.of()))
-            .describe(email, "topic", List.of(state));
+            .subscriptionFinding(email, "topic", List.of(state));
     assertThat(finding.result()).isEqualTo(result);
     assertThat(finding.text()).contains(text);
   }

@@ -49,7 +49,7 @@ final class SamEnvironmentTest {
   @Test
   void onlyTheValueChanges() throws IOException {
     for (String text : List.of(sample(), sample().replace("\n", "\r\n"), sample().strip())) {
-      assertThat(config(text).withParameter("ClusterName", "eu").text())
+      assertThat(config(text).withParameter("ClusterName", "eu").fileText())
           .isEqualTo(text.replace("ClusterName=production", "ClusterName=eu"));
     }
   }
@@ -60,7 +60,7 @@ final class SamEnvironmentTest {
             config(TABLE + "region = ''")
                 .withSettingIfAbsent("region", "a")
                 .withSettingIfAbsent("region", "b")
-                .text())
+                .fileText())
         .isEqualTo(TABLE + "region = \"a\"");
   }
 
@@ -89,14 +89,14 @@ final class SamEnvironmentTest {
       SamEnvironment environment = config(text);
       Map<String, String> expected = new HashMap<>(Map.of("A", "1", "B", "x y"));
       for (int change = 0; change < 4; change++) {
-        assertThat(environment.parameters()).as(environment.text()).isEqualTo(expected);
+        assertThat(environment.parameters()).as(environment.fileText()).isEqualTo(expected);
         String name = "" + "ABCD".charAt(random.nextInt(4));
         String value = "v" + "#,]$'=[".charAt(random.nextInt(7)) + random.nextInt(9);
         expected.put(name, value);
         environment = environment.withParameter(name, value);
       }
       assertThat(environment.forEnvironment("other").parameters()).isEqualTo(Map.of("A", "7"));
-      assertThat(environment.text())
+      assertThat(environment.fileText())
           .contains(
               text.lines()
                   .filter(line -> line.contains("# "))
@@ -161,7 +161,7 @@ final class SamEnvironmentTest {
     SamEnvironment environment =
         config(TABLE + "parameter_overrides = " + string).withParameter("B", "2");
 
-    assertThat(environment.setting(SamEnvironment.OVERRIDES)).contains("A=1 B=2");
+    assertThat(environment.setting(SamEnvironment.OVERRIDES_KEY)).contains("A=1 B=2");
   }
 
   @Test
@@ -179,7 +179,7 @@ final class SamEnvironmentTest {
   void writingKeepsLinksAndPermissions() throws IOException {
     Path real = Files.writeString(folder.resolve("real"), sample(), StandardCharsets.UTF_16);
     Files.setPosixFilePermissions(real, PosixFilePermissions.fromString("rw-r-----"));
-    SamEnvironment.read(Files.createSymbolicLink(folder.resolve("link"), real)).write();
+    SamEnvironment.read(Files.createSymbolicLink(folder.resolve("link"), real)).writeFile();
     assertThat(real).hasContent(sample());
     assertThat(Files.getPosixFilePermissions(real))
         .isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
@@ -239,15 +239,15 @@ final class SamEnvironmentTest {
           tags.keySet().stream()
               .map(key -> key + "=\"" + tags.get(key) + '"')
               .collect(Collectors.joining(" "));
-      assertThat(SamTags.of(config(TABLE + "tags = " + pairs))).isEqualTo(tags);
-      assertThat(SamTags.of(config(TABLE + "tags = " + Toml.quote(line)))).isEqualTo(tags);
+      assertThat(SamTags.parseTags(config(TABLE + "tags = " + pairs))).isEqualTo(tags);
+      assertThat(SamTags.parseTags(config(TABLE + "tags = " + Toml.quote(line)))).isEqualTo(tags);
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"tags = 'a'", "tags = 'a=b c d=e'", "tags = {a = 'b'}", "tags.a = 'b'"})
   void unreadableTagsAreRefused(String line) {
-    assertThatThrownBy(() -> SamTags.of(config(TABLE + line)))
+    assertThatThrownBy(() -> SamTags.parseTags(config(TABLE + line)))
         .hasMessageContaining("Write them as a list");
   }
 
@@ -280,12 +280,12 @@ final class SamEnvironmentTest {
   private String choose(String text, String cluster, String given) throws IOException {
     Path file = Files.writeString(folder.resolve("samconfig.toml"), text);
     return new SetupRequest(cluster, "snapshot", file, Optional.ofNullable(given), Map.of())
-        .readConfig()
+        .readEnvironment()
         .environmentName();
   }
 
   private static String usedByProduction() throws IOException {
-    return config(sample()).withParameter(SamEnvironment.SECRET_ARN_PARAMETER, ARN).text();
+    return config(sample()).withParameter(SamEnvironment.SECRET_ARN_PARAMETER, ARN).fileText();
   }
 
   private static SamEnvironment config(String text) throws InvalidInputException {

@@ -38,10 +38,10 @@ final class DeployTargetTest {
   @Test
   void sameAccountInheritsTheDeploySettings() throws IOException {
     DeployTarget target = target(COMPANY, SHELL, Optional.of(ACCOUNT));
-    assertThat(target.mismatch()).isEmpty();
-    assertThat(target.inherited().orElseThrow().skipped())
+    assertThat(target.accountMismatch()).isEmpty();
+    assertThat(target.inheritedSettings().orElseThrow().skippedNames())
         .isEqualTo(Map.of(Reason.PER_CLUSTER, List.of("SubnetIds")));
-    assertThat(target.environment().text())
+    assertThat(target.environment().fileText())
         .isEqualTo(
             "version = 0.1\n"
                 + COMPANY
@@ -73,7 +73,7 @@ final class DeployTargetTest {
             COMPANY,
             new AwsAccount(NoAws.choice(), "us-east-1", Optional.empty()),
             Optional.of(ACCOUNT));
-    assertThat(target.inherited().orElseThrow().skipped())
+    assertThat(target.inheritedSettings().orElseThrow().skippedNames())
         .containsEntry(Reason.OTHER_REGION, List.of("s3_bucket"));
     assertThat(target.environment().setting("resolve_s3")).contains("true");
   }
@@ -82,8 +82,8 @@ final class DeployTargetTest {
   void otherOrUnknownAccountInheritsNothing() throws IOException {
     for (Optional<String> id : List.of(Optional.of(OTHER), Optional.<String>empty())) {
       DeployTarget target = target(COMPANY, SHELL, id);
-      assertThat(target.mismatch().orElseThrow().accountId()).isEqualTo(ACCOUNT);
-      assertThat(target.inherited().orElseThrow().skipped().get(Reason.OTHER_ACCOUNT))
+      assertThat(target.accountMismatch().orElseThrow().accountId()).isEqualTo(ACCOUNT);
+      assertThat(target.inheritedSettings().orElseThrow().skippedNames().get(Reason.OTHER_ACCOUNT))
           .containsExactly("PermissionsBoundaryArn", "profile", "role_arn", "s3_bucket", "tags");
       assertThat(target.tags()).isEmpty();
     }
@@ -116,10 +116,10 @@ final class DeployTargetTest {
             "role_arn = 'arn:aws:iam::444455556666:role/cfn'",
             "parameter_overrides = 'PermissionsBoundaryArn=arn:aws:iam::444455556666:policy/b'")) {
       String own = "[eu.deploy.parameters]\n" + setting;
-      assertThat(target(own, SHELL, Optional.of(OTHER)).mismatch()).isEmpty();
+      assertThat(target(own, SHELL, Optional.of(OTHER)).accountMismatch()).isEmpty();
       for (String text : List.of(own, COMPANY + own)) {
-        assertThat(target(text, SHELL, Optional.of(ACCOUNT)).mismatch())
-            .map(DeployTarget.Mismatch::accountId)
+        assertThat(target(text, SHELL, Optional.of(ACCOUNT)).accountMismatch())
+            .map(DeployTarget.AccountMismatch::accountId)
             .contains(OTHER);
       }
     }
@@ -140,13 +140,17 @@ final class DeployTargetTest {
   void awsManagedBoundaryImpliesNoAccount() throws IOException {
     String own =
         "[eu.deploy.parameters]\nparameter_overrides = 'PermissionsBoundaryArn=arn:aws:iam::aws:policy/b'";
-    assertThat(target(own, SHELL, Optional.of(ACCOUNT)).mismatch()).isEmpty();
+    assertThat(target(own, SHELL, Optional.of(ACCOUNT)).accountMismatch()).isEmpty();
   }
 
   @Test
   void copiedListIsShownWithoutComments() throws IOException {
     String text = COMPANY.replace("[\"team=platform\"]", "[\n  'a=#1', # owner\n  'b=2',\n]");
-    assertThat(target(text, SHELL, Optional.of(ACCOUNT)).inherited().orElseThrow().copied())
+    assertThat(
+            target(text, SHELL, Optional.of(ACCOUNT))
+                .inheritedSettings()
+                .orElseThrow()
+                .copiedValues())
         .containsEntry("tags", "['a=#1', 'b=2']");
   }
 

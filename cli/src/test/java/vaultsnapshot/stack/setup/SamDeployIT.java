@@ -72,7 +72,8 @@ final class SamDeployIT {
     build();
     String bucket = LocalAws.shared().createUniqueBucket("artifacts");
     SamEnvironment empty = SamEnvironment.read(Files.writeString(file, "")).forEnvironment("eu");
-    DeployDefaults.addTo(empty.withSettingIfAbsent("s3_bucket", bucket), LocalAws.REGION).write();
+    DeployDefaults.addTo(empty.withSettingIfAbsent("s3_bucket", bucket), LocalAws.REGION)
+        .writeFile();
 
     run(
         "sam deploy --config-env eu --no-execute-changeset --save-params --parameter-overrides AlarmEmail=new@example.com");

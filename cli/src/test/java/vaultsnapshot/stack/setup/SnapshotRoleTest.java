@@ -43,9 +43,9 @@ final class SnapshotRoleTest {
                   : FakeVault.error(404, "not found"));
     }
 
-    role.create(Set.of(Part.ROLE));
+    role.createParts(Set.of(Part.ROLE));
 
-    assertThat(role.newLogin().roleId()).isEqualTo("r");
+    assertThat(role.issueLogin().roleId()).isEqualTo("r");
   }
 
   @Test
@@ -55,7 +55,7 @@ final class SnapshotRoleTest {
         FakeVault.json(200, Json.of("data", Json.of("role_id", "r")).toString()));
     node.answer(ROLE + "/secret-id", FakeVault.error(500, "timeout"));
 
-    assertThatThrownBy(role::newLogin).hasMessageContaining("timeout");
+    assertThatThrownBy(role::issueLogin).hasMessageContaining("timeout");
 
     assertThat(node.requests(ROLE + "/secret-id")).hasSize(1);
   }

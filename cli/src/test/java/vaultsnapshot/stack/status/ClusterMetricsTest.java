@@ -17,7 +17,7 @@ final class ClusterMetricsTest {
   @Test
   void pagesAreJoinedWithTheOldestPointFirst() throws Exception {
     GetMetricDataResponse first = page("PartialData", 2).toBuilder().nextToken("more").build();
-    assertThat(ClusterMetrics.points("Age", List.of(first, page("Complete", 1))))
+    assertThat(ClusterMetrics.collectPoints("Age", List.of(first, page("Complete", 1))))
         .extracting(Point::value)
         .containsExactly(1.0, 2.0);
   }
@@ -25,7 +25,7 @@ final class ClusterMetricsTest {
   @ParameterizedTest
   @ValueSource(strings = {"Forbidden", "InternalError", "PartialData"})
   void incompleteAnswerIsAFailure(String status) {
-    assertThatThrownBy(() -> ClusterMetrics.points("Age", List.of(page(status, 1))))
+    assertThatThrownBy(() -> ClusterMetrics.collectPoints("Age", List.of(page(status, 1))))
         .hasMessageContaining("cloudwatch:GetMetricData returned " + status);
   }
 

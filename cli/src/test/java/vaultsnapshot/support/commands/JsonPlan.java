@@ -99,7 +99,7 @@ public record JsonPlan(JsonObject json) {
   public List<FieldDiff> fields(String path) {
     return Stream.concat(at(path, json, "changes"), at(path, json, "skipped"))
         .flatMap(each -> Json.objects(each, "fields").stream())
-        .map(PlanReader::field)
+        .map(PlanReader::parseField)
         .distinct()
         .toList();
   }

@@ -102,7 +102,7 @@ public final class TestCommandLine {
 
   /** Runs an action on the command's thread whenever a restore or a pause reaches this stage. */
   public void when(RestoreStage stage, Runnable action) {
-    Stream.of(StageTexts.describeStage(stage), PauseProgress.text(stage))
+    Stream.of(StageTexts.describeStage(stage), PauseProgress.stageMessage(stage))
         .distinct()
         .forEach(text -> when(text, action));
   }

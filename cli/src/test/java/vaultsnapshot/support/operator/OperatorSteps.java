@@ -35,7 +35,8 @@ public final class OperatorSteps {
     AtomicBoolean isPressed = new AtomicBoolean();
     cli.when(
         text ->
-            text.contains(PauseProgress.text(RestoreStage.APPLYING)) && !isPressed.getAndSet(true),
+            text.contains(PauseProgress.stageMessage(RestoreStage.APPLYING))
+                && !isPressed.getAndSet(true),
         Thread.currentThread()::interrupt);
     try {
       assertThat(vault.recover(cli, snapshot, arguments).assertExitCode(3).output())

@@ -31,8 +31,8 @@ public final class Comparisons {
       TargetCluster simulated = cluster.target();
       TargetCluster target =
           new TargetCluster(
-              simulated.node(),
-              simulated.address(),
+              simulated.activeNode(),
+              simulated.advertisedAddress(),
               Map.of(),
               Set.of("own:8201"),
               simulated.hostNames(),

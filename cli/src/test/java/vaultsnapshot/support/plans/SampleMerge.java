@@ -112,14 +112,14 @@ public final class SampleMerge {
       ClusterState current = forApi(states.now, engine);
       states = new ThreeStates(forApi(states.before, engine), current, current);
     }
-    return IdentityMerge.of(states, engine, selection(options), scope);
+    return IdentityMerge.merge(states, engine, selection(options), scope);
   }
 
   private static ClusterState forApi(ClusterState state, MountState engine) {
     Map<String, IdentityStore> identities =
         Map.of(
             engine.storagePrefix(),
-            state.identitiesIn(engine.storagePrefix()).map(Identity::forApi));
+            state.identitiesIn(engine.storagePrefix()).map(Identity::withOnlyApiWritableFields));
     return new ClusterState(
         state.mounts(), Map.of(), Map.of(), Map.of(), Map.of(), identities, Map.of());
   }
@@ -128,7 +128,7 @@ public final class SampleMerge {
     String text =
         Stream.concat(
                 merge.wantedWrites().stream().map(SampleMerge::describe).sorted(),
-                merge.unreverted().stream().map(SampleMerge::describe).sorted())
+                merge.unrevertedChanges().stream().map(SampleMerge::describe).sorted())
             .collect(joining("; "));
     for (Map.Entry<String, String> folder : FOLDERS.entrySet()) {
       text = text.replace(folder.getValue(), folder.getKey());
@@ -170,7 +170,7 @@ public final class SampleMerge {
       case WantedWrite.KvSecret write ->
           join(
               (write.current().isEmpty() ? "create " : "write ") + path,
-              write.revertsValue() ? write.old().hash().orElse("-") : "",
+              write.revertsValue() ? write.old().valueHash().orElse("-") : "",
               describe(write.settings()));
       case WantedWrite.EntityOrGroup write ->
           write
@@ -184,7 +184,7 @@ public final class SampleMerge {
     JsonObject changed = new JsonObject();
     FieldRules rules = write.type().fieldRules();
     for (String field : rules.differingFields(write.current(), write.wanted())) {
-      changed.add(field, rules.valueOf(write.wanted(), field));
+      changed.add(field, rules.normalizedValue(write.wanted(), field));
     }
     return describe(changed);
   }
@@ -215,11 +215,11 @@ public final class SampleMerge {
             Stream.of(identity.id(), identity.name(), identity.isDisabled() ? "disabled" : ""),
             identity.policies().stream().sorted().map("+"::concat),
             Stream.of(note(identity.metadata())),
-            identity.members().stream().sorted().map("@"::concat),
-            identity.parents().stream().sorted().map("^"::concat),
+            identity.memberIds().stream().sorted().map("@"::concat),
+            identity.parentIds().stream().sorted().map("^"::concat),
             identity.mergedIds().stream().map("<"::concat),
             identity.aliases().stream().map(SampleMerge::describe).sorted(),
-            identity.mfaMethods().stream().map((oldMfaSecrets ? "old-mfa:" : "mfa:")::concat))
+            identity.mfaMethodIds().stream().map((oldMfaSecrets ? "old-mfa:" : "mfa:")::concat))
         .flatMap(words -> words)
         .filter(word -> !word.isEmpty())
         .collect(joining(" "));

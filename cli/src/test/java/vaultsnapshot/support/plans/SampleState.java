@@ -142,7 +142,7 @@ public final class SampleState {
         addItem("pki", "config/" + words.getFirst() + "/" + first, fields);
       }
       case "quota" -> addQuota(words, fields);
-      case "autopilot" -> addCorePart(Autopilot.RECORD, fields);
+      case "autopilot" -> addCorePart(Autopilot.STORAGE_KEY, fields);
       case "audit" -> {
         fields.addProperty("path", first + "/");
         addCorePart("core/audit", fields);
@@ -220,7 +220,7 @@ public final class SampleState {
     MountState mounted = engines.get(uuid);
     NamespacedMount engine = mounted.mount();
     return new ParsedStorageKey(
-        ItemTable.find(ItemTable.kindOf(engine.entry()), name),
+        ItemTable.findRow(ItemTable.kindOf(engine.entry()), name),
         engine.namespacePrefix(),
         engine.pathText(),
         mounted.storagePrefix(),
@@ -229,7 +229,7 @@ public final class SampleState {
 
   private void addCorePart(String name, JsonObject content) {
     addPart(
-        new ParsedStorageKey(ItemTable.find("", name), "", "sys/raw/", "", name),
+        new ParsedStorageKey(ItemTable.findRow("", name), "", "sys/raw/", "", name),
         content.toString().getBytes(UTF_8));
   }
 

@@ -115,7 +115,7 @@ public final class ProductionCluster implements AutoCloseable {
   }
 
   private static String allowingAll(String path) {
-    return RequiredCapabilities.policy(
+    return RequiredCapabilities.formatPolicy(
         Map.of(path, Set.of("create", "read", "update", "delete", "list", "sudo")));
   }
 

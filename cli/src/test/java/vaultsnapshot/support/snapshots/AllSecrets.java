@@ -7,14 +7,15 @@ import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.LazyContent;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
-import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 
 /** Chooses the newest version of each secret that isn't deleted. */
-public final class AllSecrets implements KvSecrets.SecretFilter {
+public final class AllSecrets implements KvSecretReader.SecretFilter {
   private AllSecrets() {}
 
   /** Reads all secrets of an engine. */
-  public static void read(KvSecrets secrets, String engine, LazyContent.Visitor<KvSecret> receiver)
+  public static void read(
+      KvSecretReader secrets, String engine, LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     secrets.read(
         secrets.namespace().mountOf(engine).orElseThrow(), List.of(""), new AllSecrets(), receiver);
@@ -26,7 +27,7 @@ public final class AllSecrets implements KvSecrets.SecretFilter {
   }
 
   @Override
-  public Optional<Long> version(KvMetadata secret, Instant takenAt) {
+  public Optional<Long> chooseVersion(KvMetadata secret, Instant takenAt) {
     return secret.isDeleted(takenAt) ? Optional.empty() : Optional.of(secret.currentVersion());
   }
 }

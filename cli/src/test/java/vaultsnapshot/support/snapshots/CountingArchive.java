@@ -23,7 +23,7 @@ public final class CountingArchive implements SealedSnapshot.Archive, Closeable 
 
   public CountingArchive(OpenSnapshot streamed, Path folder) throws IOException {
     file = StagedFile.createIn(folder);
-    try (InputStream archive = ((PackedArchive) streamed.archive()).bytes().open()) {
+    try (InputStream archive = ((PackedArchive) streamed.archive()).byteSource().open()) {
       unpacked = new UnpackedArchive(archive, file);
     }
   }
@@ -39,7 +39,7 @@ public final class CountingArchive implements SealedSnapshot.Archive, Closeable 
 
   @Override
   public ArchiveContent open() {
-    return new Pass(unpacked.open(_ -> {}, () -> {}));
+    return new Pass(unpacked.startPass(_ -> {}, () -> {}));
   }
 
   @Override
@@ -66,8 +66,8 @@ public final class CountingArchive implements SealedSnapshot.Archive, Closeable 
     }
 
     @Override
-    public void skipIdentical(ArchiveContent other) throws IOException {
-      content.skipIdentical(other instanceof Pass counting ? counting.content : other);
+    public void skipIdenticalEntries(ArchiveContent other) throws IOException {
+      content.skipIdenticalEntries(other instanceof Pass counting ? counting.content : other);
     }
 
     @Override

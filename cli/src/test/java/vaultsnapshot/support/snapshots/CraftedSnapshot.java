@@ -115,6 +115,6 @@ public final class CraftedSnapshot {
 
   public OpenSnapshot open() throws IOException {
     return OpenableSnapshots.sealed(archive())
-        .unseal(SealKeyUnwrapper.of(original.sealKeys().aesKey()));
+        .unseal(SealKeyUnwrapper.forKey(original.sealKeys().aesKey()));
   }
 }

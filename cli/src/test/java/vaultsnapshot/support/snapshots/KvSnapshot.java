@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.ArchiveWriter;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvPathCipher;
-import vaultsnapshot.recovery.snapshot.kv.KvVersions;
+import vaultsnapshot.recovery.snapshot.kv.KvVersionReader;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
 
@@ -69,7 +69,9 @@ public final class KvSnapshot {
         EntryReader reader = new EntryReader(Files.newInputStream(written))) {
       KvMount mount = mount(base);
       Set<String> removed =
-          Set.of(names(base).metadataKey(name(0)), KvVersions.key(mount, salt(base), name(0), 1));
+          Set.of(
+              names(base).metadataKey(name(0)),
+              KvVersionReader.dataStorageKey(mount, salt(base), name(0), 1));
       var meta = Json.parseObject(reader.archive().metaJson()).orElseThrow();
       long stateBytes = meta.get("Size").getAsLong() - sizeBytes(written, removed);
       meta.addProperty("Size", stateBytes);
@@ -110,7 +112,7 @@ public final class KvSnapshot {
 
   private static String salt(OpenSnapshot base) throws IOException {
     String key = mount(base).dataStoragePrefix() + "salt";
-    return new String(base.readAll(Set.of(key)).get(key), UTF_8);
+    return new String(base.readRecords(Set.of(key)).get(key), UTF_8);
   }
 
   private static void write(OutputStream out, OpenSnapshot base, int secrets, int realNames)
@@ -160,7 +162,7 @@ public final class KvSnapshot {
           i < realNames
               ? cipher.metadataKey(name(i))
               : folder + "/" + Base64.getUrlEncoder().encodeToString(randomName);
-      String version = KvVersions.key(mount, salt, name(i), 1);
+      String version = KvVersionReader.dataStorageKey(mount, salt, name(i), 1);
       byte[] metadata = metadata(name(i));
       entries.put(key, () -> base.keyring().encrypt(key, metadata));
       entries.put(version, () -> base.keyring().encrypt(version, data));
@@ -188,14 +190,14 @@ public final class KvSnapshot {
 
   private static byte[] field(int field, byte[] content) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ProtobufMessage.writeBytes(out, field, content);
+    ProtobufMessage.writeBytesField(out, field, content);
     return out.toByteArray();
   }
 
   private static byte[] number(int field, long number) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ProtobufMessage.writeNumber(out, field << 3);
-    ProtobufMessage.writeNumber(out, number);
+    ProtobufMessage.writeVarint(out, field << 3);
+    ProtobufMessage.writeVarint(out, number);
     return out.toByteArray();
   }
 

@@ -27,7 +27,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
-import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 import vaultsnapshot.recovery.snapshot.seal.KeyLine;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
 import vaultsnapshot.recovery.snapshot.seal.ShamirShares;
@@ -82,13 +82,13 @@ public final class OpenableSnapshots {
 
   /** Opens {@code snapshot.snap}. */
   public static OpenSnapshot openBao() throws IOException {
-    return sealed(read("snapshot.snap")).unseal(SealKeyUnwrapper.of(shamirKey()));
+    return sealed(read("snapshot.snap")).unseal(SealKeyUnwrapper.forKey(shamirKey()));
   }
 
   /** Opens {@code snapshot.snap} with further records. */
   public static OpenSnapshot openBaoWith(Map<String, JsonObject> records)
       throws IOException, GeneralSecurityException {
-    return sealed(archiveWith(records)).unseal(SealKeyUnwrapper.of(shamirKey()));
+    return sealed(archiveWith(records)).unseal(SealKeyUnwrapper.forKey(shamirKey()));
   }
 
   /** Returns {@code snapshot.snap} with further records. */
@@ -120,13 +120,13 @@ public final class OpenableSnapshots {
   private static OpenSnapshot open(String snapshot, String shares) throws IOException {
     String[] keys =
         Json.texts(json(shares), "unseal_keys_b64").stream().limit(3).toArray(String[]::new);
-    return sealed(read(snapshot)).unseal(SealKeyUnwrapper.of(combine(keys)));
+    return sealed(read(snapshot)).unseal(SealKeyUnwrapper.forKey(combine(keys)));
   }
 
   /** Reads the newest version of a secret in the root namespace. */
   public static KvSecret secret(OpenSnapshot snapshot, String path)
       throws IOException, InterruptedException {
-    return new KvSecrets(snapshot.namespace("")).read(path, Optional.empty());
+    return new KvSecretReader(snapshot.namespace("")).read(path, Optional.empty());
   }
 
   /** Returns the key that the test cluster's simulated KMS returned. */

@@ -38,6 +38,6 @@ public final class Rewrites {
   public static OpenSnapshot open(OpenSnapshot source, OpenSnapshot target, Purpose purpose)
       throws IOException {
     return OpenableSnapshots.sealed(archive(source, target, purpose))
-        .unseal(SealKeyUnwrapper.of(target.sealKeys().aesKey()));
+        .unseal(SealKeyUnwrapper.forKey(target.sealKeys().aesKey()));
   }
 }

@@ -185,7 +185,8 @@ final class SimulatedStack {
       tag();
     }
     boolean isCompared = now.isBefore(compareUntil) || !isFrequent;
-    if (isCompared && SizeDrop.percent(receipt, catalog(), log()).orElse(0L) > MAX_DROP_PERCENT) {
+    if (isCompared
+        && SizeDrop.readLargestPercent(receipt, catalog(), log()).orElse(0L) > MAX_DROP_PERCENT) {
       if (lastDrop.plus(HOUR).isBefore(now)) {
         shrunkAlarms.add(now);
       }
@@ -250,8 +251,8 @@ final class SimulatedStack {
     keptByUsers.put(
         key, days == 0 ? Instant.MAX : last.plusDays(1).atStartOfDay().toInstant(ZoneOffset.UTC));
     withReceipt(key)
-        .forEach(
-            each -> bucket.tags(each).put(RetentionTier.TAG, days == 0 ? "kept" : "until-" + last));
+        .forEach(each ->
+            bucket.tags(each).put(RetentionTier.TAG_KEY, days == 0 ? "kept" : "until-" + last));
   }
 
   List<String> withReceipt(String key) {
@@ -275,7 +276,8 @@ final class SimulatedStack {
     return bucket.keys().stream()
         .filter(key -> key.endsWith(".snap"))
         .filter(key ->
-            !RetentionTier.isExpiryTagValue(bucket.tags(key).getOrDefault(RetentionTier.TAG, "")))
+            !RetentionTier.isExpiryTagValue(
+                bucket.tags(key).getOrDefault(RetentionTier.TAG_KEY, "")))
         .filter(key -> keptByUsers.getOrDefault(key, Instant.MIN).isBefore(now))
         .anyMatch(key -> ordinaryEnd(key).isBefore(now));
   }
@@ -303,7 +305,7 @@ final class SimulatedStack {
   /** Returns a snapshot's state in {@code list}. */
   String state(String key) throws IOException, InterruptedException {
     return new SnapshotPageReader(catalog(), "prod", _ -> {})
-        .page(Optional.empty(), Optional.of(all.get(key).name()), 1)
+        .readPage(Optional.empty(), Optional.of(all.get(key).name()), 1)
         .entries()
         .getFirst()
         .unverifiedReason()

@@ -37,12 +37,12 @@ final class ListAfterAuditTest {
 
     List<String> notes = new ArrayList<>();
     SnapshotPageReader reader = new SnapshotPageReader(bucket.catalog(), "prod", notes::add);
-    assertThat(reader.page(Optional.empty(), Optional.empty(), 2).entries())
+    assertThat(reader.readPage(Optional.empty(), Optional.empty(), 2).entries())
         .extracting(entry -> entry.unverifiedReason().orElse("verified"))
         .containsExactly("damaged, says the audit", "verified");
 
     bucket.refusing(1, "GET prod/audit/.*", 403, "AccessDenied");
-    reader.page(Optional.empty(), Optional.empty(), 2);
+    reader.readPage(Optional.empty(), Optional.empty(), 2);
     assertThat(notes).singleElement().asString().contains("last backup audit can't be read");
   }
 }

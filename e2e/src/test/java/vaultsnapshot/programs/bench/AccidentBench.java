@@ -109,7 +109,8 @@ public final class AccidentBench {
     api.post("secret/data/kept", Json.of("data", Json.of("password", "1")));
     byte[] key = OpenableSnapshots.combine(cluster.unsealKeys().toArray(String[]::new));
     byte[] archive = Files.readAllBytes(cluster.snapshot("base.snap"));
-    try (OpenSnapshot base = OpenableSnapshots.sealed(archive).unseal(SealKeyUnwrapper.of(key));
+    try (OpenSnapshot base =
+            OpenableSnapshots.sealed(archive).unseal(SealKeyUnwrapper.forKey(key));
         OutputStream out = Files.newOutputStream(cluster.folder().resolve("from.snap"))) {
       KvSnapshot.writeWithRealNames(out, base, count);
     }

@@ -83,7 +83,7 @@ public final class LostWritesTrial {
         attempts++;
         // The attempt takes its snapshot when the next interval begins.
         next =
-            now.plus(MetricsInterval.untilNext(now))
+            now.plus(MetricsInterval.timeUntilNextInterval(now))
                 .plusMillis(random.nextLong(MetricsInterval.LENGTH.toMillis()));
       }
       if (count(RestoreStage.APPLYING) > 0 && accepted.isAfter(now)) {
@@ -118,7 +118,7 @@ public final class LostWritesTrial {
   }
 
   private long count(RestoreStage stage) throws IOException {
-    return cluster.output().lines().filter(PauseProgress.text(stage)::equals).count();
+    return cluster.output().lines().filter(PauseProgress.stageMessage(stage)::equals).count();
   }
 
   /** Takes turns with the kinds of write. Returns nothing if Vault refuses it. */

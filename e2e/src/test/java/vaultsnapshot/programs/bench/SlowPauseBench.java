@@ -69,10 +69,12 @@ public final class SlowPauseBench {
               estimate,
               downtime,
               downtime / estimate,
-              output.contains(PauseProgress.text(RestoreStage.REPEATING))
+              output.contains(PauseProgress.stageMessage(RestoreStage.REPEATING))
                   ? ", with several attempts"
                   : "",
-              output.contains(StageTexts.NO_DEADLOCK_GUARD) ? ", without the deadlock guard" : "");
+              output.contains(StageTexts.NO_DEADLOCK_GUARD_WARNING)
+                  ? ", without the deadlock guard"
+                  : "");
     }
   }
 }

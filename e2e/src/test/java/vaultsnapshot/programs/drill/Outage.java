@@ -78,7 +78,7 @@ final class Outage implements AutoCloseable {
         .withParameter("ExistingBucketName", DrillAccount.BUCKET)
         .withParameter("EncryptionKey", "sse-s3")
         .withParameter("Schedule", "none")
-        .write();
+        .writeFile();
     operator.type("(cd project; sam deploy)");
     connectFunctions(LocalAws.REGION);
   }

@@ -327,6 +327,6 @@ final class RunbookChainsIT {
   private static void removeOldEnvironment(Outage outage) throws Exception {
     Files.writeString(
         outage.samConfig().file(),
-        outage.samConfig().text().replaceAll("(?ms)^\\[default\\..*?(?=^\\[)", ""));
+        outage.samConfig().fileText().replaceAll("(?ms)^\\[default\\..*?(?=^\\[)", ""));
   }
 }

@@ -27,8 +27,9 @@ public record ActiveNode(
    * Returns a copy whose applied Raft index is the higher of its current value and {@code index}.
    */
   public ActiveNode withIndexAtLeast(long index) {
-    long highest = Math.max(raftAppliedIndex, index);
-    return new ActiveNode(address, clusterId, version, highest, sealType, keyShares, keyThreshold);
+    long highestIndex = Math.max(raftAppliedIndex, index);
+    return new ActiveNode(
+        address, clusterId, version, highestIndex, sealType, keyShares, keyThreshold);
   }
 
   /**
@@ -46,8 +47,8 @@ public record ActiveNode(
   }
 
   /** Returns a copy with another address, such as the address to which a request was redirected. */
-  public ActiveNode withAddress(URI other) {
+  public ActiveNode withAddress(URI newAddress) {
     return new ActiveNode(
-        other, clusterId, version, raftAppliedIndex, sealType, keyShares, keyThreshold);
+        newAddress, clusterId, version, raftAppliedIndex, sealType, keyShares, keyThreshold);
   }
 }

@@ -47,26 +47,26 @@ public final class ClusterDiscovery {
    * @return the active node, with the highest Raft index that any node has applied
    * @throws VaultException if no active node was found, or the addresses belong to several clusters
    */
-  public ActiveNode find() throws VaultException, InterruptedException {
-    return searchForLeader().activeNode();
+  public ActiveNode findActiveNode() throws VaultException, InterruptedException {
+    return searchForLeader().requireActiveNode();
   }
 
   /**
-   * Finds the active node like {@link #find}. If that fails, also finds out whether the cluster has
-   * a leader at all, which can take another timeout.
+   * Finds the active node like {@link #findActiveNode}. If that fails, also finds out whether the
+   * cluster has a leader at all, which can take another timeout.
    *
    * @throws VaultException.NoLeader if it seems to have none
    */
-  public ActiveNode findOrDiagnose() throws VaultException, InterruptedException {
+  public ActiveNode findActiveNodeOrDiagnose() throws VaultException, InterruptedException {
     NodeSurvey survey = searchForLeader();
     if (!mayLackLeader(survey)) {
-      return survey.activeNode();
+      return survey.requireActiveNode();
     }
     if (findForwardingStandby(survey).isEmpty()) {
       throw survey.noLeaderError();
     }
     // A standby reaches a leader, which may have been elected during the search.
-    return find();
+    return findActiveNode();
   }
 
   /**
@@ -81,9 +81,9 @@ public final class ClusterDiscovery {
     addresses.stream().filter(survey::hasTimedOut).forEach(transport::deprioritize);
     survey.requireSingleCluster();
 
-    Optional<ServingAddress> withUnknownRole = findUnsealedWithUnknownRole(survey);
-    if (withUnknownRole.isPresent()) {
-      return withUnknownRole.get();
+    Optional<ServingAddress> unknownRoleAddress = findUnsealedWithUnknownRole(survey);
+    if (unknownRoleAddress.isPresent()) {
+      return unknownRoleAddress.get();
     }
     NodeStatus node = chooseNode(survey);
     return new ServingAddress(node.address(), node.seal());
@@ -93,7 +93,7 @@ public final class ClusterDiscovery {
    * Asks each configured address, and returns the failure of each that couldn't serve a backup even
    * if its node became the leader.
    */
-  public Map<URI, VaultException> findUnusable() throws InterruptedException {
+  public Map<URI, VaultException> findUnusableAddresses() throws InterruptedException {
     NodeSurvey survey = new NodeSurvey();
     readStatuses(addresses, survey);
     return survey.failures();
@@ -118,7 +118,7 @@ public final class ClusterDiscovery {
         if (!seal.sealed()) {
           return Optional.of(new ServingAddress(address, seal));
         }
-      } catch (VaultException unusable) {
+      } catch (VaultException requestFailure) {
         // The survey already has this address's first failure, for the error message.
       }
     }
@@ -135,13 +135,13 @@ public final class ClusterDiscovery {
 
   /** Chooses the leader, or else a standby that forwards to it, or else one that redirects. */
   private NodeStatus chooseNode(NodeSurvey survey) throws VaultException, InterruptedException {
-    Optional<NodeStatus> serving =
+    Optional<NodeStatus> servingNode =
         survey.hasLeader() ? survey.leader() : findForwardingStandby(survey);
-    if (serving.isPresent()) {
-      return serving.get();
+    if (servingNode.isPresent()) {
+      return servingNode.get();
     }
 
-    searchFurther(survey, Set.of());
+    widenSearch(survey, Set.of());
     if (mayLackLeader(survey) && findForwardingStandby(survey).isEmpty()) {
       throw survey.noLeaderError();
     }
@@ -177,8 +177,8 @@ public final class ClusterDiscovery {
 
   private NodeSurvey searchForLeader() throws VaultException, InterruptedException {
     NodeSurvey survey = new NodeSurvey();
-    Set<URI> skipped = readStatusesSkippingUnreachable(addresses, survey);
-    searchFurther(survey, skipped);
+    Set<URI> skippedTargets = readStatusesSkippingUnreachable(addresses, survey);
+    widenSearch(survey, skippedTargets);
     return survey;
   }
 
@@ -188,17 +188,17 @@ public final class ClusterDiscovery {
    *
    * @param skippedAddresses the configured addresses that the survey hasn't asked yet
    */
-  private void searchFurther(NodeSurvey survey, Set<URI> skippedAddresses)
+  private void widenSearch(NodeSurvey survey, Set<URI> skippedAddresses)
       throws VaultException, InterruptedException {
     Set<URI> reportedLeaders = collectTrustedLeaders(survey);
     Set<URI> skippedLeaders = readStatusesSkippingUnreachable(reportedLeaders, survey);
     if (!survey.hasLeader()) {
-      searchBehindAddresses(survey);
+      searchBehindBalancers(survey);
     }
     if (!survey.hasLeader()) {
-      Set<URI> skipped = new LinkedHashSet<>(skippedAddresses);
-      skipped.addAll(skippedLeaders);
-      readStatuses(skipped, survey);
+      Set<URI> skippedTargets = new LinkedHashSet<>(skippedAddresses);
+      skippedTargets.addAll(skippedLeaders);
+      readStatuses(skippedTargets, survey);
     }
     survey.requireSingleCluster();
   }
@@ -211,10 +211,11 @@ public final class ClusterDiscovery {
    */
   private Set<URI> readStatusesSkippingUnreachable(Collection<URI> targets, NodeSurvey survey)
       throws InterruptedException {
-    Set<URI> skipped = new LinkedHashSet<>();
-    targets.stream().filter(transport::hasNeverResponded).forEach(skipped::add);
-    readStatuses(targets.stream().filter(address -> !skipped.contains(address)).toList(), survey);
-    return skipped;
+    Set<URI> skippedTargets = new LinkedHashSet<>();
+    targets.stream().filter(transport::hasNeverResponded).forEach(skippedTargets::add);
+    readStatuses(
+        targets.stream().filter(address -> !skippedTargets.contains(address)).toList(), survey);
+    return skippedTargets;
   }
 
   /** Asks all nodes at the same time, because each unreachable address takes a full timeout. */
@@ -227,11 +228,11 @@ public final class ClusterDiscovery {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Iterator<URI> address = targets.iterator();
       for (Future<NodeStatus> future : threads.invokeAll(requests)) {
-        URI asked = address.next();
+        URI askedAddress = address.next();
         if (future.state() == Future.State.SUCCESS) {
           survey.addNode(future.resultNow());
         } else if (future.exceptionNow() instanceof VaultException failure) {
-          survey.addFailure(asked, failure);
+          survey.addFailure(askedAddress, failure);
         } else {
           throw new IllegalStateException(future.exceptionNow());
         }
@@ -243,7 +244,7 @@ public final class ClusterDiscovery {
    * Looks for the active node by connecting to each configured address repeatedly. A load balancer
    * or a DNS name can lead to another node each time.
    */
-  private void searchBehindAddresses(NodeSurvey survey) throws InterruptedException {
+  private void searchBehindBalancers(NodeSurvey survey) throws InterruptedException {
     for (URI address : addresses) {
       VaultException failure = survey.failures().get(address);
       boolean isUnavailable =
@@ -254,21 +255,21 @@ public final class ClusterDiscovery {
         continue;
       }
       try {
-        NodeStatus found = statusReader.readStatusThroughBalancer(address);
-        if (found.leadership().isLeader()) {
-          survey.addNode(found);
+        NodeStatus status = statusReader.readStatusThroughBalancer(address);
+        if (status.leadership().isLeader()) {
+          survey.addNode(status);
           return;
         }
         if (failure instanceof VaultException.CannotServe) {
           // The first attempt reached a sealed, uninitialized or removed node, but this search
           // found a standby. Record the standby, so that the error is retryable: the cluster is
           // unsealed, and an election may be running.
-          survey.addNode(found);
+          survey.addNode(status);
         }
-      } catch (VaultException unusable) {
-        boolean firstConnected = failure == null || !isConnectionFailure(failure);
-        if (firstConnected && isConnectionFailure(unusable)) {
-          survey.addFailureBehindBalancer(unusable);
+      } catch (VaultException requestFailure) {
+        boolean didFirstTryConnect = failure == null || !isConnectionFailure(failure);
+        if (didFirstTryConnect && isConnectionFailure(requestFailure)) {
+          survey.addFailureBehindBalancer(requestFailure);
         }
       }
     }
@@ -290,11 +291,11 @@ public final class ClusterDiscovery {
         String leader = node.leadership().leaderAddress().get();
         try {
           leaders.addAll(
-              trustedHosts.trustedLeaderAddresses(
+              trustedHosts.requireTrustedLeader(
                   VaultOperation.LEADER.errorPrefix(node.address()), node.address(), leader));
-        } catch (VaultException refused) {
+        } catch (VaultException untrustedLeader) {
           if (!node.isStandbyBehindTunnel()) {
-            survey.addFailure(node.address(), refused);
+            survey.addFailure(node.address(), untrustedLeader);
           }
         }
       }

@@ -20,15 +20,15 @@ public record LeaderStatus(boolean isLeader, Optional<String> leaderAddress, lon
    * Parses a {@code sys/leader} response. Returns empty if it has no applied Raft index, as when
    * the node doesn't use Raft.
    */
-  static Optional<LeaderStatus> read(JsonObject json) {
+  static Optional<LeaderStatus> parse(JsonObject json) {
     // A missing is_self means false, because a standby of OpenBao 2.6.1 omits the field.
     boolean isLeader = Json.flag(json, "is_self").orElse(false);
-    Optional<Long> applied = Json.wholeNumber(json, "raft_applied_index");
-    if (applied.isEmpty()) {
+    Optional<Long> appliedIndex = Json.wholeNumber(json, "raft_applied_index");
+    if (appliedIndex.isEmpty()) {
       return Optional.empty();
     }
-    Optional<String> leader =
+    Optional<String> leaderAddress =
         Json.printableText(json, "leader_address").filter(address -> !address.isBlank());
-    return Optional.of(new LeaderStatus(isLeader, leader, applied.get()));
+    return Optional.of(new LeaderStatus(isLeader, leaderAddress, appliedIndex.get()));
   }
 }

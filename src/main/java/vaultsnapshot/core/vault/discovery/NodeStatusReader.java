@@ -25,9 +25,9 @@ public record NodeStatusReader(RequestSender sender) {
    *     uninitialized, removed or a disaster recovery secondary, or doesn't use Raft
    */
   NodeStatus readStatus(URI address) throws VaultException, InterruptedException {
-    requireUsable(address);
+    requireActiveOrStandby(address);
     // Call sys/leader last, so that the Raft index in its response is as recent as possible.
-    return toStatus(address, unsealedStatus(address), readLeaderStatus(address));
+    return toStatus(address, requireUnsealedRaft(address), readLeaderStatus(address));
   }
 
   /**
@@ -37,15 +37,15 @@ public record NodeStatusReader(RequestSender sender) {
    */
   NodeStatus readStatusThroughBalancer(URI address) throws VaultException, InterruptedException {
     LeaderStatus leadership = readLeaderStatusPreferringActive(address);
-    askServingNode(() -> requireUsable(address));
+    retryUntilNodeServes(() -> requireActiveOrStandby(address));
     // A load balancer may pick a sealed node, which doesn't report its cluster's ID and name.
-    return toStatus(address, askServingNode(() -> unsealedStatus(address)), leadership);
+    return toStatus(address, retryUntilNodeServes(() -> requireUnsealedRaft(address)), leadership);
   }
 
   /** Returns the leader's {@code api_addr}, if the nodes report it. */
   public Optional<String> readLeaderAddress(URI address)
       throws VaultException, InterruptedException {
-    return askServingNode(() -> readLeaderStatus(address)).leaderAddress();
+    return retryUntilNodeServes(() -> readLeaderStatus(address)).leaderAddress();
   }
 
   /**
@@ -58,7 +58,7 @@ public record NodeStatusReader(RequestSender sender) {
   boolean isCutOffFromLeader(URI standby) throws InterruptedException {
     VaultRequest request = VaultRequest.of(VaultOperation.FORWARDING);
     try {
-      int status = askServingNode(() -> sender.sendForStatus(standby, request));
+      int status = retryUntilNodeServes(() -> sender.sendForStatus(standby, request));
       return status == 307 || status >= 500;
     } catch (VaultException failure) {
       return failure.canRetry();
@@ -66,27 +66,28 @@ public record NodeStatusReader(RequestSender sender) {
   }
 
   @FunctionalInterface
-  private interface Question<T> {
-    T ask() throws VaultException, InterruptedException;
+  private interface StatusRequest<T> {
+    T send() throws VaultException, InterruptedException;
   }
 
   /**
    * Runs a request, and retries it on new connections while a load balancer routes it to sealed,
    * uninitialized or removed nodes. A request that is pinned to one node isn't retried.
    */
-  private <T> T askServingNode(Question<T> question) throws VaultException, InterruptedException {
+  private <T> T retryUntilNodeServes(StatusRequest<T> statusRequest)
+      throws VaultException, InterruptedException {
     for (int i = 1; i < HttpTransport.TRIES_THROUGH_BALANCER && sender.pin().isEmpty(); i++) {
       Instant start = Instant.now();
       try {
-        return question.ask();
-      } catch (VaultException.CannotServe otherNode) {
+        return statusRequest.send();
+      } catch (VaultException.CannotServe cannotServe) {
         sender.transport().prepareRetryOnOtherNode(start);
       }
     }
-    return question.ask();
+    return statusRequest.send();
   }
 
-  private SealStatus unsealedStatus(URI address) throws VaultException, InterruptedException {
+  private SealStatus requireUnsealedRaft(URI address) throws VaultException, InterruptedException {
     SealStatus seal = readSealStatus(address);
     if (seal.sealed()) {
       throw new VaultException.CannotServe(
@@ -117,7 +118,8 @@ public record NodeStatusReader(RequestSender sender) {
   }
 
   public SealStatus readSealStatus(URI address) throws VaultException, InterruptedException {
-    return SealStatus.read(sender.sendForJson(address, VaultRequest.of(VaultOperation.SEAL_STATUS)))
+    return SealStatus.parse(
+            sender.sendForJson(address, VaultRequest.of(VaultOperation.SEAL_STATUS)))
         .orElseThrow(() -> VaultOperation.SEAL_STATUS.missingContentError(address, "seal status"));
   }
 
@@ -135,10 +137,10 @@ public record NodeStatusReader(RequestSender sender) {
       // search would close the connections that are verified to reach the pinned node.
       return readLeaderStatus(address);
     }
-    Instant limit = Instant.now().plus(MAX_SEARCH_TIME);
+    Instant searchDeadline = Instant.now().plus(MAX_SEARCH_TIME);
     Optional<LeaderStatus> standby = Optional.empty();
     for (int i = 1;
-        i < HttpTransport.TRIES_THROUGH_BALANCER && Instant.now().isBefore(limit);
+        i < HttpTransport.TRIES_THROUGH_BALANCER && Instant.now().isBefore(searchDeadline);
         i++) {
       Instant start = Instant.now();
       try {
@@ -147,24 +149,24 @@ public record NodeStatusReader(RequestSender sender) {
           return status;
         }
         standby = Optional.of(status);
-      } catch (VaultException unusable) {
+      } catch (VaultException failedTry) {
         // Keep trying, because the next connection may reach the leader.
       }
       sender.transport().prepareRetryOnOtherNode(start);
     }
     try {
       return readLeaderStatus(address);
-    } catch (VaultException.CannotServe lastNode) {
-      return standby.orElseThrow(() -> lastNode);
+    } catch (VaultException.CannotServe lastFailure) {
+      return standby.orElseThrow(() -> lastFailure);
     }
   }
 
   public LeaderStatus readLeaderStatus(URI address) throws VaultException, InterruptedException {
     JsonObject leader = sender.sendForJson(address, VaultRequest.of(VaultOperation.LEADER));
-    if (sender.pin().isPresent() && !sender.pin().get().pinOrMatch(leader)) {
+    if (sender.pin().isPresent() && !sender.pin().get().pinIfFirstAndMatch(leader)) {
       throw ActiveNodePin.noLongerActiveError(address);
     }
-    return LeaderStatus.read(leader)
+    return LeaderStatus.parse(leader)
         .orElseThrow(() ->
             VaultOperation.LEADER.missingContentError(
                 address,
@@ -172,7 +174,8 @@ public record NodeStatusReader(RequestSender sender) {
   }
 
   /** Returns the node's health, or throws if the node is neither active nor a standby. */
-  private VaultResponse requireUsable(URI address) throws VaultException, InterruptedException {
+  private VaultResponse requireActiveOrStandby(URI address)
+      throws VaultException, InterruptedException {
     VaultResponse response = sender.send(address, VaultRequest.of(VaultOperation.HEALTH));
     // Trust the status code only if the body is Vault's health JSON. Load balancers and rate limit
     // quotas send the same codes, such as 429 and 503, but without "initialized".

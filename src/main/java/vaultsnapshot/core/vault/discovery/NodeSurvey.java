@@ -73,7 +73,7 @@ final class NodeSurvey {
   boolean hasTimedOut(URI address) {
     VaultException failure = failures.get(address);
     return failure != null
-        && Failures.chain(failure).stream().anyMatch(InterruptedIOException.class::isInstance);
+        && Failures.causeChain(failure).stream().anyMatch(InterruptedIOException.class::isInstance);
   }
 
   private boolean hasFailure(Class<? extends VaultException> type) {
@@ -84,12 +84,12 @@ final class NodeSurvey {
     return Stream.concat(failures.values().stream(), failuresBehindBalancer.stream());
   }
 
-  ActiveNode activeNode() throws VaultException {
-    NodeStatus active = leader().orElseThrow(this::noActiveNodeError);
-    SealStatus seal = active.seal();
+  ActiveNode requireActiveNode() throws VaultException {
+    NodeStatus leaderNode = leader().orElseThrow(this::noActiveNodeError);
+    SealStatus seal = leaderNode.seal();
     return new ActiveNode(
-        active.address(),
-        active.clusterId(),
+        leaderNode.address(),
+        leaderNode.clusterId(),
         seal.version(),
         nodes.stream().mapToLong(node -> node.leadership().appliedIndex()).max().orElseThrow(),
         seal.type(),
@@ -159,8 +159,8 @@ final class NodeSurvey {
                 : "No active node was found. ")
             + InputProblems.joinFirstTen(reasons, ". ")
             + hint.map(text -> ". " + text).orElse("");
-    boolean permanent =
+    boolean isPermanent =
         nodes.isEmpty() && failures.values().stream().noneMatch(VaultException::canRetry);
-    return permanent ? new VaultException(message) : VaultException.retryable(message);
+    return isPermanent ? new VaultException(message) : VaultException.retryable(message);
   }
 }

@@ -32,7 +32,7 @@ public record SealStatus(
   /**
    * Parses a {@code sys/seal-status} response. Returns empty if {@code json} isn't such a response.
    */
-  static Optional<SealStatus> read(JsonObject json) {
+  static Optional<SealStatus> parse(JsonObject json) {
     return Json.flag(json, "sealed")
         .map(sealed ->
             new SealStatus(

@@ -18,32 +18,32 @@ import vaultsnapshot.core.text.Json;
  * the balancer routes each request separately, which the caller must rule out first.
  */
 public final class ActiveNodePin {
-  private final Set<HttpClientConnection> proven = ConcurrentHashMap.newKeySet();
+  private final Set<HttpClientConnection> verifiedConnections = ConcurrentHashMap.newKeySet();
 
   /**
    * The identity of the pinned node: its cluster address and {@code active_time}, from the first
    * {@code sys/leader} response of an active node. It is empty until that response arrives.
    */
-  private Optional<String> pinnedLeadership = Optional.empty();
+  private Optional<String> pinnedNodeIdentity = Optional.empty();
 
-  private int closedInARow;
+  private int consecutiveCloses;
 
   /**
    * Returns whether a response of {@code sys/leader} comes from the pinned node. The first active
    * node that responds becomes the pinned node.
    */
-  public synchronized boolean pinOrMatch(JsonObject leader) {
-    if (!Json.flag(leader, "is_self").orElse(false)) {
+  public synchronized boolean pinIfFirstAndMatch(JsonObject leaderJson) {
+    if (!Json.flag(leaderJson, "is_self").orElse(false)) {
       return false;
     }
     // Identify the node by its cluster address and the time at which it became active. Nodes can
     // share an api_addr, and a listener can hide all addresses.
-    Optional<String> reported =
-        Optional.of(leader.get("leader_cluster_address") + " " + leader.get("active_time"));
-    if (pinnedLeadership.isEmpty()) {
-      pinnedLeadership = reported;
+    Optional<String> reportedIdentity =
+        Optional.of(leaderJson.get("leader_cluster_address") + " " + leaderJson.get("active_time"));
+    if (pinnedNodeIdentity.isEmpty()) {
+      pinnedNodeIdentity = reportedIdentity;
     }
-    return pinnedLeadership.equals(reported);
+    return pinnedNodeIdentity.equals(reportedIdentity);
   }
 
   /**
@@ -54,9 +54,9 @@ public final class ActiveNodePin {
    * behind a proxy without keep-alive, where no connection could ever be verified. Such a proxy
    * routes each request separately, so the caller's check for that kind of load balancer covers it.
    */
-  synchronized boolean needsProof(HttpClientConnection connection) {
-    boolean hasKeepAlive = closedInARow < 3;
-    return hasKeepAlive && !proven.contains(connection);
+  synchronized boolean needsVerification(HttpClientConnection connection) {
+    boolean hasKeepAlive = consecutiveCloses < 3;
+    return hasKeepAlive && !verifiedConnections.contains(connection);
   }
 
   /**
@@ -64,12 +64,12 @@ public final class ActiveNodePin {
    * the result. Returns true if the response comes from the pinned node and the connection stays
    * open, so that it may carry pinned requests.
    */
-  synchronized boolean prove(
-      HttpClientConnection connection, JsonObject leader, boolean staysOpen) {
-    boolean isPinnedNode = pinOrMatch(leader);
-    closedInARow = isPinnedNode && !staysOpen ? closedInARow + 1 : 0;
+  synchronized boolean verifyConnection(
+      HttpClientConnection connection, JsonObject leaderJson, boolean staysOpen) {
+    boolean isPinnedNode = pinIfFirstAndMatch(leaderJson);
+    consecutiveCloses = isPinnedNode && !staysOpen ? consecutiveCloses + 1 : 0;
     if (isPinnedNode && staysOpen) {
-      proven.add(connection);
+      verifiedConnections.add(connection);
     }
     return isPinnedNode && staysOpen;
   }

@@ -20,8 +20,8 @@ import vaultsnapshot.core.config.ProxySettings;
  * proxy.
  */
 final class BufferedSocket extends Socket {
-  private @Nullable InputStream buffered;
-  private final AtomicLong received = new AtomicLong();
+  private @Nullable InputStream bufferedInput;
+  private final AtomicLong receivedBytes = new AtomicLong();
 
   private final ProxySettings proxy;
 
@@ -37,8 +37,8 @@ final class BufferedSocket extends Socket {
       super.connect(endpoint, timeoutMillis);
       return;
     }
-    URI via = proxy.proxy().orElseThrow();
-    connectToProxy(via, timeoutMillis);
+    URI proxyAddress = proxy.proxy().orElseThrow();
+    connectToProxy(proxyAddress, timeoutMillis);
     int readTimeout = getSoTimeout();
     setSoTimeout(timeoutMillis);
     new SocksHandshake(super.getInputStream(), getOutputStream())
@@ -46,9 +46,10 @@ final class BufferedSocket extends Socket {
     setSoTimeout(readTimeout);
   }
 
-  private void connectToProxy(URI via, int timeoutMillis) throws IOException {
+  private void connectToProxy(URI proxyAddress, int timeoutMillis) throws IOException {
     try {
-      super.connect(new InetSocketAddress(via.getHost(), via.getPort()), timeoutMillis);
+      super.connect(
+          new InetSocketAddress(proxyAddress.getHost(), proxyAddress.getPort()), timeoutMillis);
     } catch (ConnectException | SocketTimeoutException failure) {
       // The HTTP client's message would name only the target.
       throw new ConnectException("the proxy can't be reached: " + failure.getMessage());
@@ -56,26 +57,26 @@ final class BufferedSocket extends Socket {
   }
 
   /** Returns the number of bytes that were read from the network. */
-  long received() {
-    return received.get();
+  long receivedBytes() {
+    return receivedBytes.get();
   }
 
   @Override
   public synchronized InputStream getInputStream() throws IOException {
-    InputStream plain = super.getInputStream();
-    if (buffered == null) {
-      buffered =
+    InputStream socketInput = super.getInputStream();
+    if (bufferedInput == null) {
+      bufferedInput =
           new BufferedInputStream(
-              new FilterInputStream(plain) {
+              new FilterInputStream(socketInput) {
                 @Override
                 public int read(byte[] bytes, int offset, int length) throws IOException {
                   int count = super.read(bytes, offset, length);
-                  received.addAndGet(Math.max(count, 0));
+                  receivedBytes.addAndGet(Math.max(count, 0));
                   return count;
                 }
               },
               128 << 10);
     }
-    return buffered;
+    return bufferedInput;
   }
 }

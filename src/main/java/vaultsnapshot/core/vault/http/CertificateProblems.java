@@ -19,13 +19,15 @@ public final class CertificateProblems {
   private CertificateProblems() {}
 
   /** Returns what is wrong with the configured client certificate, and how to fix it. */
-  public static Optional<String> ofClient(VaultSettings settings) {
+  public static Optional<String> describeClientProblem(VaultSettings settings) {
     return settings
         .clientCertificate()
-        .flatMap(client ->
-            matchesKey(client)
-                ? firstInvalid(client.chain())
-                : Optional.of(name(client.chain().getFirst()) + " doesn't match the private key"))
+        .flatMap(clientCertificate ->
+            matchesKey(clientCertificate)
+                ? findValidityProblem(clientCertificate.chain())
+                : Optional.of(
+                    displayName(clientCertificate.chain().getFirst())
+                        + " doesn't match the private key"))
         .map(problem ->
             "In the client certificate chain, %s. Update client_cert and client_key in the Secrets Manager secret (command line: VAULT_CLIENT_CERT, VAULT_CLIENT_KEY)"
                 .formatted(problem));
@@ -34,33 +36,33 @@ public final class CertificateProblems {
   /**
    * Returns which of the server's certificates isn't valid now, if its chain caused the failure.
    */
-  static Optional<String> ofServer(Throwable failure) {
+  static Optional<String> describeServerProblem(Throwable failure) {
     return ServerTrust.rejectedChain(failure)
-        .flatMap(CertificateProblems::firstInvalid)
+        .flatMap(CertificateProblems::findValidityProblem)
         .map(problem ->
             "In the server's certificate chain, %s. Replace that certificate".formatted(problem));
   }
 
-  private static Optional<String> firstInvalid(List<X509Certificate> chain) {
+  private static Optional<String> findValidityProblem(List<X509Certificate> chain) {
     Instant now = Instant.now();
     for (X509Certificate certificate : chain) {
       Instant start = certificate.getNotBefore().toInstant();
       Instant end = certificate.getNotAfter().toInstant();
       if (now.isAfter(end)) {
-        return Optional.of(name(certificate) + " expired at " + end);
+        return Optional.of(displayName(certificate) + " expired at " + end);
       }
       if (now.isBefore(start)) {
         return Optional.of(
             "%s isn't valid until %s, and this machine's clock says %s"
-                .formatted(name(certificate), start, now.truncatedTo(ChronoUnit.SECONDS)));
+                .formatted(displayName(certificate), start, now.truncatedTo(ChronoUnit.SECONDS)));
       }
     }
     return Optional.empty();
   }
 
-  private static boolean matchesKey(ClientCertificate client) {
+  private static boolean matchesKey(ClientCertificate clientCertificate) {
     String algorithm =
-        switch (client.key().getAlgorithm()) {
+        switch (clientCertificate.key().getAlgorithm()) {
           case "RSA" -> "SHA256withRSA";
           case "EC" -> "SHA256withECDSA";
           default -> "EdDSA";
@@ -68,18 +70,18 @@ public final class CertificateProblems {
     byte[] message = {0};
     try {
       Signature signer = Signature.getInstance(algorithm);
-      signer.initSign(client.key());
+      signer.initSign(clientCertificate.key());
       signer.update(message);
       Signature verifier = Signature.getInstance(algorithm);
-      verifier.initVerify(client.chain().getFirst().getPublicKey());
+      verifier.initVerify(clientCertificate.chain().getFirst().getPublicKey());
       verifier.update(message);
       return verifier.verify(signer.sign());
-    } catch (GeneralSecurityException otherTypeOrSize) {
+    } catch (GeneralSecurityException incompatibleKey) {
       return false;
     }
   }
 
-  private static String name(X509Certificate certificate) {
+  private static String displayName(X509Certificate certificate) {
     String subject = certificate.getSubjectX500Principal().getName();
     return subject.isEmpty()
         ? "serial number " + certificate.getSerialNumber().toString(16)

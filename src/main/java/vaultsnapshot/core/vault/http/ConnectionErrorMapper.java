@@ -32,10 +32,10 @@ import vaultsnapshot.core.tasks.BoundedCall;
  * a cause only if the error shows it. All other causes belong in the manual's table.
  */
 public final class ConnectionErrorMapper {
-  private static final String CLIENT_CERTIFICATE =
+  private static final String CLIENT_CERTIFICATE_ADVICE =
       "The server had asked for a client certificate. If it requires one, store a trusted one as client_cert and client_key in the Secrets Manager secret (command line: VAULT_CLIENT_CERT, VAULT_CLIENT_KEY)";
 
-  private static final String CHECK_AUDIT_DEVICES =
+  private static final String AUDIT_DEVICES_ADVICE =
       "This address has just responded to a status request, so check whether one of Vault's audit devices is blocked, or an auth method is waiting for another server";
 
   private final VaultSettings settings;
@@ -59,14 +59,14 @@ public final class ConnectionErrorMapper {
     this.progress = progress;
   }
 
-  VaultException explain(IOException original) {
-    IOException failure = withoutContent(original);
-    String observed =
+  VaultException explain(IOException rawFailure) {
+    IOException failure = withoutResponseData(rawFailure);
+    String observation =
         operation.errorPrefix(address)
             + proxy().map(uri -> "through the proxy " + uri + ": ").orElse("")
-            + observe(failure);
-    List<String> sentences = new ArrayList<>(List.of(observed));
-    sentences.add(advise(failure).orElse(ConnectionHelp.SEE_TROUBLESHOOTING));
+            + describeFailure(failure);
+    List<String> sentences = new ArrayList<>(List.of(observation));
+    sentences.add(adviceFor(failure).orElse(ConnectionHelp.SEE_TROUBLESHOOTING));
     if (progress != ConnectionProgress.RESPONDED) {
       sentences.addAll(settings.ignoredSettings().describe());
     }
@@ -75,19 +75,19 @@ public final class ConnectionErrorMapper {
     if (isTlsRefusal(failure)) {
       return new VaultException(message, failure);
     }
-    VaultException broken =
-        VaultException.connectionFailed(message, failure).setMessageWithoutAdvice(observed);
+    VaultException connectionFailure =
+        VaultException.connectionFailed(message, failure).setMessageWithoutAdvice(observation);
     return failure instanceof TlsSockets.ClosedSilently
-        ? new VaultException.NoTarget(broken)
-        : broken;
+        ? new VaultException.NoTarget(connectionFailure)
+        : connectionFailure;
   }
 
   private Optional<URI> proxy() {
     return settings.proxy().proxyFor(address);
   }
 
-  private String observe(IOException failure) {
-    String detail = String.valueOf(rootOf(failure).getMessage()).replaceFirst("\\.$", "");
+  private String describeFailure(IOException failure) {
+    String detail = String.valueOf(rootCauseOf(failure).getMessage()).replaceFirst("\\.$", "");
     return switch (failure) {
       case TlsSockets.ClosedSilently _ -> "the connection was closed before the TLS handshake";
       case SSLException _ when isTlsRefusal(failure) -> "TLS failed: " + detail;
@@ -111,18 +111,19 @@ public final class ConnectionErrorMapper {
 
   /** Returns whether TLS has failed in a way that another connection won't fix. */
   private boolean isTlsRefusal(IOException failure) {
-    Throwable root = rootOf(failure);
+    Throwable root = rootCauseOf(failure);
     boolean isIoError = root instanceof IOException && !(root instanceof SSLException);
     boolean isInHandshake =
         failure instanceof SSLHandshakeException || progress != ConnectionProgress.RESPONDED;
     return failure instanceof SSLException && isInHandshake && !isIoError;
   }
 
-  private Optional<String> advise(IOException failure) {
-    Throwable root = rootOf(failure);
+  private Optional<String> adviceFor(IOException failure) {
+    Throwable root = rootCauseOf(failure);
     if (ServerTrust.rejectedChain(failure).isPresent()
         || root instanceof SSLPeerUnverifiedException) {
-      return CertificateProblems.ofServer(failure).or(() -> adviseOnServerCertificate(failure));
+      return CertificateProblems.describeServerProblem(failure)
+          .or(() -> serverCertificateAdvice(failure));
     }
     if (failure instanceof ConnectException && proxy().isPresent()) {
       return Optional.of(
@@ -136,15 +137,16 @@ public final class ConnectionErrorMapper {
     // notices either one first.
     boolean isClosed = root instanceof SocketException || root instanceof NoHttpResponseException;
     if (progress == ConnectionProgress.ASKED_FOR_CERTIFICATE
-        && (isAlert(root) || isClosed)
+        && (isTlsAlert(root) || isClosed)
         && !(failure instanceof ConnectException)) {
-      return CertificateProblems.ofClient(settings).or(() -> Optional.of(CLIENT_CERTIFICATE));
+      return CertificateProblems.describeClientProblem(settings)
+          .or(() -> Optional.of(CLIENT_CERTIFICATE_ADVICE));
     }
-    return Optional.of(CHECK_AUDIT_DEVICES).filter(_ -> isHangingLogin(failure));
+    return Optional.of(AUDIT_DEVICES_ADVICE).filter(_ -> isHangingLogin(failure));
   }
 
-  private Optional<String> adviseOnServerCertificate(IOException failure) {
-    Throwable root = rootOf(failure);
+  private Optional<String> serverCertificateAdvice(IOException failure) {
+    Throwable root = rootCauseOf(failure);
     // The JDK has no separate exception for a certificate that doesn't match the host name.
     if (root instanceof SSLPeerUnverifiedException
         || String.valueOf(root.getMessage()).matches("No (subject alternative|name matching).*")) {
@@ -153,8 +155,8 @@ public final class ConnectionErrorMapper {
     // A signature fails if a configured CA has the issuer's name, but another key.
     if (!(root instanceof CertPathBuilderException
         || root instanceof SignatureException
-        || (root instanceof CertPathValidatorException invalid
-            && invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR))) {
+        || (root instanceof CertPathValidatorException pathFailure
+            && pathFailure.getReason() == PKIXReason.NO_TRUST_ANCHOR))) {
       return Optional.empty();
     }
     if (settings.ignoredSettings().emptyCaFile().isPresent()) {
@@ -177,12 +179,12 @@ public final class ConnectionErrorMapper {
         && (failure instanceof SocketTimeoutException || failure instanceof BoundedCall.TimedOut);
   }
 
-  private static Throwable rootOf(IOException failure) {
-    return Failures.chain(failure).getLast();
+  private static Throwable rootCauseOf(IOException failure) {
+    return Failures.causeChain(failure).getLast();
   }
 
   /** Returns whether the server has ended the connection with a TLS alert. */
-  static boolean isAlert(Throwable failure) {
+  static boolean isTlsAlert(Throwable failure) {
     String message = String.valueOf(failure.getMessage());
     return message.contains("Received fatal alert");
   }
@@ -199,7 +201,7 @@ public final class ConnectionErrorMapper {
    * one, because it quotes received data, which can contain a secret or a part of a snapshot. Other
    * exceptions are returned unchanged.
    */
-  public static IOException withoutContent(IOException failure) {
+  public static IOException withoutResponseData(IOException failure) {
     return failure instanceof ClientProtocolException
             || failure instanceof MalformedChunkCodingException
         ? new IOException("the response isn't valid HTTP")

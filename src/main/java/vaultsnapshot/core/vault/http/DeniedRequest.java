@@ -8,7 +8,7 @@ import vaultsnapshot.core.text.Printable;
 /** The sentence that says which request got a 403, because Vault's own message doesn't. */
 public final class DeniedRequest {
   private static final String LABEL = "Denied request: ";
-  private static final Pattern ITEM =
+  private static final Pattern DENIED_ITEM_PATH =
       Pattern.compile("(" + LABEL + "\\w+ '(?:[^/']+/){1,2}).*?'\\.");
 
   private DeniedRequest() {}
@@ -21,8 +21,8 @@ public final class DeniedRequest {
           case "DELETE" -> "delete";
           default -> request.path().endsWith("?list=true") ? "list" : "read";
         };
-    String encoded = request.path().replaceFirst("^/v1/", "").replaceFirst("\\?.*", "");
-    String path = URLDecoder.decode(encoded.replace("+", "%2B"), StandardCharsets.UTF_8);
+    String encodedPath = request.path().replaceFirst("^/v1/", "").replaceFirst("\\?.*", "");
+    String path = URLDecoder.decode(encodedPath.replace("+", "%2B"), StandardCharsets.UTF_8);
     return "%s%s '%s'".formatted(LABEL, verb, Printable.escapeLine(path));
   }
 
@@ -31,7 +31,7 @@ public final class DeniedRequest {
    * similar items compare as equal.
    */
   public static String withoutItemPath(String message) {
-    return ITEM.matcher(message).replaceFirst("$1");
+    return DENIED_ITEM_PATH.matcher(message).replaceFirst("$1");
   }
 
   /** Rewords the message of one item for a list of items with similar denials. */

@@ -62,9 +62,9 @@ public final class HttpTransport implements Closeable {
    * rate-limited request can need a second connection to look up why it was rejected. The pool
    * opens only the connections that it needs.
    */
-  private static final int CONNECTIONS_PER_ADDRESS = 2 * MAX_PARALLELISM;
+  private static final int MAX_CONNECTIONS_PER_ADDRESS = 2 * MAX_PARALLELISM;
 
-  private static final int CONNECTIONS = 2 * CONNECTIONS_PER_ADDRESS;
+  private static final int MAX_CONNECTIONS = 2 * MAX_CONNECTIONS_PER_ADDRESS;
 
   /**
    * The maximum number of attempts to reach the active node through a load balancer. If the
@@ -80,16 +80,16 @@ public final class HttpTransport implements Closeable {
   private final Timeout connectTimeout;
 
   /** The index of the IP address that new connections try first, if a DNS name has several. */
-  private final AtomicInteger firstIpAddress = new AtomicInteger();
+  private final AtomicInteger firstIpIndex = new AtomicInteger();
 
   private final int parallelism;
-  private final Semaphore dataRequests;
+  private final Semaphore dataRequestPermits;
 
   /** For each address that was tried, whether it has ever responded. */
-  private final Map<URI, Boolean> responded = new ConcurrentHashMap<>();
+  private final Map<URI, Boolean> hasRespondedByAddress = new ConcurrentHashMap<>();
 
-  private final Set<URI> askedForCertificate = ConcurrentHashMap.newKeySet();
-  private final Set<URI> postponed = ConcurrentHashMap.newKeySet();
+  private final Set<URI> addressesAskingForCertificate = ConcurrentHashMap.newKeySet();
+  private final Set<URI> deprioritizedAddresses = ConcurrentHashMap.newKeySet();
   private final Set<URI> confirmedVaultAddresses = ConcurrentHashMap.newKeySet();
 
   /**
@@ -100,16 +100,17 @@ public final class HttpTransport implements Closeable {
    */
   public HttpTransport(VaultSettings settings, int parallelism) {
     this.parallelism = parallelism;
-    this.dataRequests = new Semaphore(parallelism, true);
+    this.dataRequestPermits = new Semaphore(parallelism, true);
     this.settings = settings;
-    this.connectTimeout = timeout(settings.timeouts().connect());
+    this.connectTimeout = toTimeout(settings.timeouts().connect());
     this.connections =
         new BufferedConnections()
             .setDnsResolver(new RotatingResolver())
-            .setTlsSocketStrategy(TlsSockets.of(settings, askedForCertificate::add))
+            .setTlsSocketStrategy(
+                TlsSockets.newStrategy(settings, addressesAskingForCertificate::add))
             .setConnPoolPolicy(PoolReusePolicy.LIFO)
-            .setMaxConnPerRoute(CONNECTIONS_PER_ADDRESS)
-            .setMaxConnTotal(CONNECTIONS)
+            .setMaxConnPerRoute(MAX_CONNECTIONS_PER_ADDRESS)
+            .setMaxConnTotal(MAX_CONNECTIONS)
             .setDefaultConnectionConfig(
                 ConnectionConfig.custom()
                     .setConnectTimeout(connectTimeout)
@@ -120,7 +121,7 @@ public final class HttpTransport implements Closeable {
         HttpClients.custom()
             .setConnectionManager(connections)
             .setRoutePlanner(new ProxyRoutes(settings.proxy(), settings.proxy()))
-            .setDefaultCredentialsProvider(ProxyRoutes.credentials(settings.proxy()))
+            .setDefaultCredentialsProvider(ProxyRoutes.credentialsProvider(settings.proxy()))
             .setRequestExecutor(new RequestExecutor(settings))
             .setUserAgent("vault-snapshot-lambda")
             .disableRedirectHandling()
@@ -135,64 +136,70 @@ public final class HttpTransport implements Closeable {
   }
 
   /** Creates the HTTP request, which the caller can send and abort. */
-  Exchange prepare(URI address, VaultRequest request) {
-    Exchange http = new Exchange(address, request);
-    http.setConfig(config(request));
-    settings.headers().byName().forEach((name, value) -> http.addHeader(name, value.value()));
-    http.setHeader(HttpHeaders.ACCEPT_ENCODING, "identity");
+  Exchange newExchange(URI address, VaultRequest request) {
+    Exchange exchange = new Exchange(address, request);
+    exchange.setConfig(requestConfig(request));
+    settings
+        .headers()
+        .valuesByName()
+        .forEach((name, value) -> exchange.addHeader(name, value.value()));
+    exchange.setHeader(HttpHeaders.ACCEPT_ENCODING, "identity");
     // Vault Agent and Vault Proxy refuse requests without this header if require_request_header is
     // set.
-    http.setHeader("X-Vault-Request", "true");
-    request.token().ifPresent(token -> http.setHeader("X-Vault-Token", token.value()));
+    exchange.setHeader("X-Vault-Request", "true");
+    request.token().ifPresent(token -> exchange.setHeader("X-Vault-Token", token.value()));
     request
         .body()
         .map(JsonObject::toString)
-        .ifPresent(json -> http.setEntity(new StringEntity(json, ContentType.APPLICATION_JSON)));
-    return http;
+        .ifPresent(
+            json -> exchange.setEntity(new StringEntity(json, ContentType.APPLICATION_JSON)));
+    return exchange;
   }
 
   /** Sends the request and waits for the response headers. */
-  OpenResponse send(URI address, VaultRequest request, Exchange http, Optional<ActiveNodePin> pin)
+  OpenResponse send(
+      URI address, VaultRequest request, Exchange exchange, Optional<ActiveNodePin> pin)
       throws IOException, InterruptedException {
     if (!request.operation().transfersData()) {
-      return sendNow(address, request, http, pin);
+      return sendNow(address, request, exchange, pin);
     }
-    dataRequests.acquire();
+    dataRequestPermits.acquire();
     try {
-      return sendNow(address, request, http, pin);
+      return sendNow(address, request, exchange, pin);
     } finally {
-      dataRequests.release();
+      dataRequestPermits.release();
     }
   }
 
   private OpenResponse sendNow(
-      URI address, VaultRequest request, Exchange http, Optional<ActiveNodePin> pin)
+      URI address, VaultRequest request, Exchange exchange, Optional<ActiveNodePin> pin)
       throws IOException, InterruptedException {
     for (int i = 0; i < TRIES_THROUGH_BALANCER; i++) {
       Instant start = Instant.now();
       HttpClientContext context = HttpClientContext.create();
-      context.setAttribute(RequestExecutor.EXCHANGE, http);
-      pin.ifPresent(node ->
+      context.setAttribute(RequestExecutor.EXCHANGE_ATTRIBUTE, exchange);
+      pin.ifPresent(nodePin ->
           context.setAttribute(
-              RequestExecutor.PINNED, new RequestExecutor.Pinned(node, request.path())));
+              RequestExecutor.PIN_ATTRIBUTE,
+              new RequestExecutor.PinnedRequest(nodePin, request.path())));
       try {
         // Unlike the other methods, executeOpen returns before the body is read.
-        ClassicHttpResponse response = client.executeOpen(null, http, context);
-        responded.put(address, true);
+        ClassicHttpResponse response = client.executeOpen(null, exchange, context);
+        hasRespondedByAddress.put(address, true);
         return new OpenResponse(
-            request.redacting(settings.headers().secrets()),
+            request.withMoreSecrets(settings.headers().secrets()),
             address,
-            http,
+            exchange,
             response,
             confirmedVaultAddresses);
-      } catch (RequestExecutor.UnprovenConnectionException otherNode) {
+      } catch (RequestExecutor.UnprovenConnectionException unverifiedConnection) {
         rotateAddressAndJitter(start);
       } catch (IllegalArgumentException invalidStatus) {
         // The HTTP client throws IllegalArgumentException for a response with status 000. Report it
         // like any other invalid response.
         throw new ClientProtocolException(invalidStatus);
       } finally {
-        responded.putIfAbsent(address, false);
+        hasRespondedByAddress.putIfAbsent(address, false);
       }
     }
     throw ActiveNodePin.noLongerActiveError(address);
@@ -204,17 +211,17 @@ public final class HttpTransport implements Closeable {
    * timeout. Returns false for a configured address, unless it was postponed.
    */
   public boolean hasNeverResponded(URI address) {
-    return (postponed.contains(address) || !settings.addresses().contains(address))
-        && !responded.getOrDefault(address, true);
+    return (deprioritizedAddresses.contains(address) || !settings.addresses().contains(address))
+        && !hasRespondedByAddress.getOrDefault(address, true);
   }
 
   /** Lets searches ask a configured address last, until it responds. Backups never do this. */
   public void deprioritize(URI address) {
-    postponed.add(address);
+    deprioritizedAddresses.add(address);
   }
 
   ConnectionProgress progressOf(URI address) {
-    if (responded.getOrDefault(address, false)) {
+    if (hasRespondedByAddress.getOrDefault(address, false)) {
       return ConnectionProgress.RESPONDED;
     }
     return hasAskedForCertificate(address)
@@ -224,7 +231,7 @@ public final class HttpTransport implements Closeable {
 
   /** Returns whether the server has asked for a client certificate in a TLS handshake. */
   public boolean hasAskedForCertificate(URI address) {
-    return askedForCertificate.contains(address);
+    return addressesAskingForCertificate.contains(address);
   }
 
   public int parallelism() {
@@ -256,7 +263,7 @@ public final class HttpTransport implements Closeable {
    * round-robin load balancer with steady traffic can all reach the same standby.
    */
   private void rotateAddressAndJitter(Instant lastTryStart) throws InterruptedException {
-    firstIpAddress.incrementAndGet();
+    firstIpIndex.incrementAndGet();
     long millis = Duration.between(lastTryStart, Instant.now()).toMillis();
     Thread.sleep(
         ThreadLocalRandom.current().nextLong(Math.clamp(millis, 1, MAX_JITTER.toMillis())));
@@ -268,15 +275,15 @@ public final class HttpTransport implements Closeable {
     client.close(CloseMode.IMMEDIATE);
   }
 
-  private RequestConfig config(VaultRequest request) {
+  private RequestConfig requestConfig(VaultRequest request) {
     return RequestConfig.custom()
-        .setResponseTimeout(timeout(request.operation().timeout(settings)))
+        .setResponseTimeout(toTimeout(request.operation().timeout(settings)))
         .setConnectionRequestTimeout(connectTimeout)
         .setAuthenticationEnabled(settings.proxy().credentials().isPresent())
         .build();
   }
 
-  static Timeout timeout(Duration duration) {
+  static Timeout toTimeout(Duration duration) {
     return Timeout.ofMilliseconds(Math.max(1, duration.toMillis()));
   }
 
@@ -284,24 +291,24 @@ public final class HttpTransport implements Closeable {
   private final class BufferedConnections extends PoolingHttpClientConnectionManagerBuilder {
     @Override
     protected HttpClientConnectionOperator createConnectionOperator(
-        @Nullable SchemePortResolver ports, DnsResolver names, TlsSocketStrategy tls) {
+        @Nullable SchemePortResolver portResolver, DnsResolver dnsResolver, TlsSocketStrategy tls) {
       return new DefaultHttpClientConnectionOperator(
           _ -> new BufferedSocket(settings.proxy()),
-          ports,
-          names,
+          portResolver,
+          dnsResolver,
           scheme -> scheme.equalsIgnoreCase("https") ? tls : null);
     }
   }
 
   /**
-   * A DNS resolver that rotates a name's IP addresses by {@code firstIpAddress}, so that a retry
+   * A DNS resolver that rotates a name's IP addresses by {@code firstIpIndex}, so that a retry
    * connects to another node.
    */
   private final class RotatingResolver extends SystemDefaultDnsResolver {
     @Override
     public InetAddress[] resolve(String host) throws UnknownHostException {
       InetAddress[] addresses = super.resolve(host);
-      Collections.rotate(Arrays.asList(addresses), -firstIpAddress.get());
+      Collections.rotate(Arrays.asList(addresses), -firstIpIndex.get());
       return addresses;
     }
 

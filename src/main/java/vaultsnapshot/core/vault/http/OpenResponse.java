@@ -19,15 +19,15 @@ import org.apache.hc.core5.http.io.entity.StringEntity;
 /**
  * An HTTP response whose body hasn't been read yet.
  *
- * @param vaultAddresses the client's shared set of addresses at which Vault itself, rather than a
- *     gateway, has responded so far. It selects the advice if a gateway responds
+ * @param confirmedVaultAddresses the client's shared set of addresses at which Vault itself, rather
+ *     than a gateway, has responded so far. It selects the advice if a gateway responds
  */
 public record OpenResponse(
     VaultRequest request,
     URI address,
     HttpUriRequestBase exchange,
     ClassicHttpResponse response,
-    Set<URI> vaultAddresses)
+    Set<URI> confirmedVaultAddresses)
     implements Closeable {
   /**
    * The largest response body that is read into memory, in MiB. It matches Vault's default limit
@@ -55,27 +55,27 @@ public record OpenResponse(
    *
    * @throws VaultException if a gateway responded instead of Vault
    */
-  public VaultResponse read() throws IOException {
+  public VaultResponse readAndClose() throws IOException {
     try {
-      byte[] text = body().readNBytes((MAX_BODY_MIB << 20) + 1);
-      if (text.length > MAX_BODY_MIB << 20) {
+      byte[] bodyBytes = body().readNBytes((MAX_BODY_MIB << 20) + 1);
+      if (bodyBytes.length > MAX_BODY_MIB << 20) {
         throw new IOException(
             "the response has more than "
                 + MAX_BODY_MIB
                 + " MiB, which is too large for vault-snapshot. You can't raise this limit, so use the Vault CLI for this data");
       }
-      VaultResponse whole =
+      VaultResponse fullResponse =
           new VaultResponse(
               request,
               address,
               status(),
               retryAfter(),
               sentBySuffix(),
-              new String(text, StandardCharsets.UTF_8));
-      if (!vaultAddresses.contains(address) && whole.looksLikeVault()) {
-        vaultAddresses.add(address);
+              new String(bodyBytes, StandardCharsets.UTF_8));
+      if (!confirmedVaultAddresses.contains(address) && fullResponse.looksLikeVault()) {
+        confirmedVaultAddresses.add(address);
       }
-      return whole.requireFromVault(vaultAddresses.contains(address));
+      return fullResponse.requireFromVault(confirmedVaultAddresses.contains(address));
     } finally {
       close();
     }
@@ -85,12 +85,13 @@ public record OpenResponse(
    * Returns the exception that says that this response came from a gateway or another server, and
    * not from Vault.
    *
-   * @param answer a description of the response, such as "a web page"
+   * @param description a description of the response, such as "a web page"
    */
-  public VaultException notFromVaultError(String answer) {
+  public VaultException notFromVaultError(String description) {
     return request
         .operation()
-        .notFromVaultError(address, answer + sentBySuffix(), vaultAddresses.contains(address));
+        .notFromVaultError(
+            address, description + sentBySuffix(), confirmedVaultAddresses.contains(address));
   }
 
   /** Returns the exception for a redirect that isn't a standby's. */
@@ -126,9 +127,9 @@ public record OpenResponse(
   }
 
   private VaultResponse peek() throws IOException {
-    VaultResponse whole = read();
-    response.setEntity(new StringEntity(whole.body(), StandardCharsets.UTF_8));
-    return whole;
+    VaultResponse fullResponse = readAndClose();
+    response.setEntity(new StringEntity(fullResponse.body(), StandardCharsets.UTF_8));
+    return fullResponse;
   }
 
   /**
@@ -163,7 +164,7 @@ public record OpenResponse(
     abort();
     try {
       response.close();
-    } catch (IOException expected) {
+    } catch (IOException alreadyClosed) {
       // Closing the response can fail, because abort() has already closed the connection.
     }
   }

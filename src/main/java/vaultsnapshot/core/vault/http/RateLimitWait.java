@@ -11,13 +11,13 @@ import java.util.function.Predicate;
  * process a request that it rejects with 429, so retrying is always safe.
  */
 public final class RateLimitWait {
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
+  private static final Duration MIN_DELAY = Duration.ofMillis(250);
+  private static final Duration MAX_DELAY = Duration.ofSeconds(2);
 
   /** The time reserved before the deadline for the last attempt's response. */
-  private static final Duration LAST_TRY = Duration.ofSeconds(1);
+  private static final Duration LAST_TRY_RESERVE = Duration.ofSeconds(1);
 
-  private final Duration limit;
+  private final Duration maxWait;
   private final Predicate<URI> isBlocked;
   private final Runnable onFirstWait;
   private final AtomicBoolean hasWaited = new AtomicBoolean();
@@ -31,15 +31,15 @@ public final class RateLimitWait {
   /**
    * Creates a retry policy that all requests of a client share.
    *
-   * @param limit how long one request may keep retrying
+   * @param maxWait how long one request may keep retrying
    * @param isBlocked the check whether a node's quota lets no request through at all, as during a
    *     pause, so that waiting is pointless. It is only called until a request has waited for the
    *     first time
    * @param onFirstWait runs once, before the first wait of any request
    */
-  public RateLimitWait(Duration limit, Predicate<URI> isBlocked, Runnable onFirstWait) {
+  public RateLimitWait(Duration maxWait, Predicate<URI> isBlocked, Runnable onFirstWait) {
     this.isBlocked = isBlocked;
-    this.limit = limit;
+    this.maxWait = maxWait;
     this.onFirstWait = onFirstWait;
   }
 
@@ -47,8 +47,8 @@ public final class RateLimitWait {
     return upTo(Duration.ZERO);
   }
 
-  public static RateLimitWait upTo(Duration limit) {
-    return new RateLimitWait(limit, _ -> false, () -> {});
+  public static RateLimitWait upTo(Duration maxWait) {
+    return new RateLimitWait(maxWait, _ -> false, () -> {});
   }
 
   boolean hasWaited() {
@@ -56,30 +56,30 @@ public final class RateLimitWait {
   }
 
   /** Returns whether to retry a request that has just received a 429. */
-  boolean shouldRetry(URI node, Instant firstTry, Instant deadline) {
+  boolean shouldRetry(URI node, Instant firstTryStart, Instant deadline) {
     Instant now = Instant.now();
-    if (!now.isBefore(firstTry.plus(limit))) {
+    if (!now.isBefore(firstTryStart.plus(maxWait))) {
       hasTimedOut = true;
     }
     return !hasTimedOut
-        && now.plus(nextDelay(firstTry)).plus(LAST_TRY).isBefore(deadline)
+        && now.plus(nextDelay(firstTryStart)).plus(LAST_TRY_RESERVE).isBefore(deadline)
         && (hasWaited.get() || !isBlocked.test(node));
   }
 
-  void sleepBeforeRetry(Instant firstTry) throws InterruptedException {
+  void sleepBeforeRetry(Instant firstTryStart) throws InterruptedException {
     if (!hasWaited.getAndSet(true)) {
       onFirstWait.run();
     }
-    Thread.sleep(nextDelay(firstTry));
+    Thread.sleep(nextDelay(firstTryStart));
   }
 
   /**
    * Returns the delay before the next retry. It grows with the time already waited, because the
    * server logs every rejected request.
    */
-  private static Duration nextDelay(Instant firstTry) {
-    long waited = Duration.between(firstTry, Instant.now()).toMillis();
+  private static Duration nextDelay(Instant firstTryStart) {
+    long waitedMillis = Duration.between(firstTryStart, Instant.now()).toMillis();
     return Duration.ofMillis(
-        Math.clamp(waited / 4, FIRST_PAUSE.toMillis(), LONGEST_PAUSE.toMillis()));
+        Math.clamp(waitedMillis / 4, MIN_DELAY.toMillis(), MAX_DELAY.toMillis()));
   }
 }

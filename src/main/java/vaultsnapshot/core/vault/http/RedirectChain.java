@@ -21,17 +21,18 @@ final class RedirectChain {
   private final TrustedHosts trustedHosts;
 
   /** The address of each request so far, including repetitions. */
-  private final List<URI> visited = new ArrayList<>();
+  private final List<URI> visitedAddresses = new ArrayList<>();
 
-  RedirectChain(TrustedHosts trustedHosts, URI first) {
+  RedirectChain(TrustedHosts trustedHosts, URI firstAddress) {
     this.trustedHosts = trustedHosts;
-    visited.add(first);
+    visitedAddresses.add(firstAddress);
   }
 
   /** Returns the address for the next request, or throws if the redirect must not be followed. */
-  URI follow(OpenResponse redirect) throws VaultException {
-    URI target = redirect.status() == 308 ? permanentTarget(redirect) : chooseTarget(redirect);
-    visited.add(target);
+  URI nextAddress(OpenResponse redirect) throws VaultException {
+    URI target =
+        redirect.status() == 308 ? permanentRedirectTarget(redirect) : chooseTarget(redirect);
+    visitedAddresses.add(target);
     return target;
   }
 
@@ -39,14 +40,14 @@ final class RedirectChain {
    * Returns the target of a 308, if that is a new trusted address. Vault never sends this status,
    * so the advice about leaders and api_addr doesn't apply.
    */
-  private URI permanentTarget(OpenResponse redirect) throws VaultException {
+  private URI permanentRedirectTarget(OpenResponse redirect) throws VaultException {
     URI target;
     try {
       target = chooseTarget(redirect);
-    } catch (VaultException unusable) {
+    } catch (VaultException unusableTarget) {
       throw redirect.nonVaultRedirectError();
     }
-    if (visited.contains(target)) {
+    if (visitedAddresses.contains(target)) {
       throw redirect.nonVaultRedirectError();
     }
     return target;
@@ -54,13 +55,13 @@ final class RedirectChain {
 
   private URI chooseTarget(OpenResponse redirect) throws VaultException {
     String messagePrefix = redirect.request().operation().errorPrefix(redirect.address());
-    String leader = requireLeaderIn(redirect);
+    String leader = requireLeaderAddress(redirect);
     // A gateway can have one path prefix for each node, and the redirect doesn't say which is the
     // leader's. So pick a candidate that hasn't been tried yet.
     List<URI> candidates = trustedLeaderAddresses(messagePrefix, redirect.address(), leader);
     URI target =
         candidates.stream()
-            .filter(candidate -> !visited.contains(candidate))
+            .filter(candidate -> !visitedAddresses.contains(candidate))
             .findFirst()
             .orElse(candidates.getLast());
 
@@ -73,7 +74,7 @@ final class RedirectChain {
   }
 
   private void requireTriesLeftAtBalancer(String messagePrefix) throws VaultException {
-    if (visited.size() >= MAX_REQUESTS_TO_BALANCER) {
+    if (visitedAddresses.size() >= MAX_REQUESTS_TO_BALANCER) {
       throw VaultException.retryable(
               "%sonly standbys respond, and they redirect back to this address. %s"
                   .formatted(messagePrefix, VaultErrorHints.BALANCER_ADVICE))
@@ -83,7 +84,7 @@ final class RedirectChain {
 
   private void requireNoLoop(String messagePrefix, URI target, List<URI> candidates)
       throws VaultException {
-    Set<URI> addresses = new LinkedHashSet<>(visited);
+    Set<URI> addresses = new LinkedHashSet<>(visitedAddresses);
     // The limit doesn't apply to a gateway's path prefixes, because each of them must be tried.
     boolean isTooLong = candidates.size() == 1 && addresses.size() >= MAX_ADDRESSES;
     if (addresses.contains(target) || isTooLong) {
@@ -95,7 +96,7 @@ final class RedirectChain {
   }
 
   /** Returns the leader's address in Vault's own redirect, and throws for any other redirect. */
-  static String requireLeaderIn(OpenResponse redirect) throws VaultException {
+  static String requireLeaderAddress(OpenResponse redirect) throws VaultException {
     String path = redirect.request().path();
     String location = redirect.header("Location").orElse("");
     String leader = location.substring(0, Math.max(0, location.length() - path.length()));
@@ -119,9 +120,9 @@ final class RedirectChain {
   private List<URI> trustedLeaderAddresses(String messagePrefix, URI node, String leader)
       throws VaultException {
     try {
-      return trustedHosts.trustedLeaderAddresses(messagePrefix, node, leader);
-    } catch (VaultException refused) {
-      throw new VaultException.Redirected(refused.getMessage());
+      return trustedHosts.requireTrustedLeader(messagePrefix, node, leader);
+    } catch (VaultException untrustedLeader) {
+      throw new VaultException.Redirected(untrustedLeader.getMessage());
     }
   }
 }

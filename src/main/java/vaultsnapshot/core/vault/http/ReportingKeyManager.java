@@ -14,42 +14,42 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReportingKeyManager extends X509ExtendedKeyManager {
   /** Runs when the server asks. The JVM calls a key manager on the thread of the handshake. */
-  static final ScopedValue<Runnable> ON_REQUEST = ScopedValue.newInstance();
+  static final ScopedValue<Runnable> ON_CERTIFICATE_REQUEST = ScopedValue.newInstance();
 
-  private final X509KeyManager keys;
+  private final X509KeyManager delegate;
 
-  ReportingKeyManager(X509KeyManager keys) {
-    this.keys = keys;
+  ReportingKeyManager(X509KeyManager delegate) {
+    this.delegate = delegate;
   }
 
   @Override
   public @Nullable String chooseClientAlias(String[] types, Principal[] issuers, Socket socket) {
-    ON_REQUEST.orElse(() -> {}).run();
-    return keys.chooseClientAlias(types, issuers, socket);
+    ON_CERTIFICATE_REQUEST.orElse(() -> {}).run();
+    return delegate.chooseClientAlias(types, issuers, socket);
   }
 
   @Override
   public String[] getClientAliases(String type, Principal[] issuers) {
-    return keys.getClientAliases(type, issuers);
+    return delegate.getClientAliases(type, issuers);
   }
 
   @Override
   public String chooseServerAlias(String type, Principal[] issuers, Socket socket) {
-    return keys.chooseServerAlias(type, issuers, socket);
+    return delegate.chooseServerAlias(type, issuers, socket);
   }
 
   @Override
   public String[] getServerAliases(String type, Principal[] issuers) {
-    return keys.getServerAliases(type, issuers);
+    return delegate.getServerAliases(type, issuers);
   }
 
   @Override
   public X509Certificate[] getCertificateChain(String alias) {
-    return keys.getCertificateChain(alias);
+    return delegate.getCertificateChain(alias);
   }
 
   @Override
   public PrivateKey getPrivateKey(String alias) {
-    return keys.getPrivateKey(alias);
+    return delegate.getPrivateKey(alias);
   }
 }

@@ -27,13 +27,16 @@ import vaultsnapshot.core.text.Json;
  * {@code sys/leader} that the connection leads to that node.
  */
 final class RequestExecutor extends HttpRequestExecutor {
-  /** The name of the {@code HttpContext} attribute that holds a request's {@link Pinned} marker. */
-  static final String PINNED = "vaultsnapshot.pinned";
+  /**
+   * The name of the {@code HttpContext} attribute that holds a request's {@link PinnedRequest}
+   * marker.
+   */
+  static final String PIN_ATTRIBUTE = "vaultsnapshot.pinned";
 
   /** The name of the {@code HttpContext} attribute that holds the request's {@link Exchange}. */
-  static final String EXCHANGE = "vaultsnapshot.exchange";
+  static final String EXCHANGE_ATTRIBUTE = "vaultsnapshot.exchange";
 
-  private static final int MAX_PROOF_BYTES = 64 << 10;
+  private static final int MAX_LEADER_RESPONSE_BYTES = 64 << 10;
 
   private final VaultSettings settings;
 
@@ -42,7 +45,7 @@ final class RequestExecutor extends HttpRequestExecutor {
    *
    * @param path the request's Vault API path, without a gateway's path prefix
    */
-  record Pinned(ActiveNodePin pin, String path) {}
+  record PinnedRequest(ActiveNodePin pin, String path) {}
 
   /**
    * Thrown instead of sending a pinned request, if its connection couldn't be verified to lead to
@@ -63,17 +66,19 @@ final class RequestExecutor extends HttpRequestExecutor {
       throws IOException, HttpException {
     boolean opensTunnel = request.getMethod().equals("CONNECT");
     if (!opensTunnel
-        && context.getAttribute(PINNED) instanceof Pinned(ActiveNodePin pin, String path)
-        && pin.needsProof(connection)) {
-      ClassicHttpResponse leader =
+        && context.getAttribute(PIN_ATTRIBUTE)
+            instanceof PinnedRequest(ActiveNodePin pin, String path)
+        && pin.needsVerification(connection)) {
+      ClassicHttpResponse leaderMessage =
           super.execute(leaderRequest(request, path), connection, null, context);
-      if (leader.getCode() == 429 || leader.getCode() == 407) {
+      if (leaderMessage.getCode() == 429 || leaderMessage.getCode() == 407) {
         // Return the rejection of sys/leader as if it were the response to the actual request. The
         // caller then waits for the quota (429) or authenticates to the proxy (407), and retries.
-        return leader;
+        return leaderMessage;
       }
-      boolean staysOpen = DefaultConnectionReuseStrategy.INSTANCE.keepAlive(null, leader, context);
-      if (!pin.prove(connection, jsonOf(leader), staysOpen)) {
+      boolean staysOpen =
+          DefaultConnectionReuseStrategy.INSTANCE.keepAlive(null, leaderMessage, context);
+      if (!pin.verifyConnection(connection, jsonOf(leaderMessage), staysOpen)) {
         throw new UnprovenConnectionException();
       }
     }
@@ -81,7 +86,7 @@ final class RequestExecutor extends HttpRequestExecutor {
         opensTunnel
             ? super.execute(request, connection, informationCallback, context)
             : send(request, connection, informationCallback, context);
-    if (opensTunnel && isRefusal(request, response)) {
+    if (opensTunnel && isTunnelRefused(request, response)) {
       // Throw, because the HTTP client would otherwise return the proxy's refusal as if it were
       // Vault's response.
       throw new ConnectException("the proxy returned " + response.getCode());
@@ -93,7 +98,7 @@ final class RequestExecutor extends HttpRequestExecutor {
     }
     // Switch to the timeout for reading the body. The timeout for a snapshot's headers is much
     // longer, because Vault reads its whole database before it sends them.
-    connection.setSocketTimeout(HttpTransport.timeout(settings.timeouts().stall()));
+    connection.setSocketTimeout(HttpTransport.toTimeout(settings.timeouts().stall()));
     return response;
   }
 
@@ -104,14 +109,14 @@ final class RequestExecutor extends HttpRequestExecutor {
       @Nullable HttpResponseInformationCallback informationCallback,
       HttpContext context)
       throws IOException, HttpException {
-    Exchange exchange = (Exchange) context.getAttribute(EXCHANGE);
+    Exchange exchange = (Exchange) context.getAttribute(EXCHANGE_ATTRIBUTE);
     exchange.setMayHaveArrived(true);
     try {
       return super.execute(request, connection, informationCallback, context);
     } catch (SSLHandshakeException failure) {
       // In TLS 1.3, the client sends its request before the server has checked the client's
       // certificate. A server that then aborts the handshake has read none of the request.
-      exchange.setMayHaveArrived(!ConnectionErrorMapper.isAlert(failure));
+      exchange.setMayHaveArrived(!ConnectionErrorMapper.isTlsAlert(failure));
       throw failure;
     }
   }
@@ -122,24 +127,24 @@ final class RequestExecutor extends HttpRequestExecutor {
    */
   private static ClassicHttpRequest leaderRequest(ClassicHttpRequest request, String path) {
     String prefix = request.getPath().substring(0, request.getPath().length() - path.length());
-    BasicClassicHttpRequest leader =
+    BasicClassicHttpRequest leaderMessage =
         new BasicClassicHttpRequest(
             "GET",
             request.getScheme(),
             request.getAuthority(),
             prefix + VaultOperation.LEADER.path());
-    leader.setAbsoluteRequestUri(!request.getRequestUri().startsWith("/"));
-    leader.setHeaders(request.getHeaders());
+    leaderMessage.setAbsoluteRequestUri(!request.getRequestUri().startsWith("/"));
+    leaderMessage.setHeaders(request.getHeaders());
     List.of("Content-Length", "Content-Type", "Expect", "Connection", "X-Vault-Token")
-        .forEach(leader::removeHeaders);
-    return leader;
+        .forEach(leaderMessage::removeHeaders);
+    return leaderMessage;
   }
 
   private static JsonObject jsonOf(ClassicHttpResponse response) throws IOException {
     if (response.getCode() != 200) {
       return Json.of();
     }
-    byte[] body = EntityUtils.toByteArray(response.getEntity(), MAX_PROOF_BYTES);
+    byte[] body = EntityUtils.toByteArray(response.getEntity(), MAX_LEADER_RESPONSE_BYTES);
     return Json.parseObject(new String(body, StandardCharsets.UTF_8)).orElse(Json.of());
   }
 
@@ -147,11 +152,11 @@ final class RequestExecutor extends HttpRequestExecutor {
    * Returns whether the proxy refused the tunnel. A 407 doesn't count if the HTTP client will retry
    * with the proxy's password.
    */
-  private boolean isRefusal(ClassicHttpRequest request, ClassicHttpResponse response) {
-    boolean willLogIn =
+  private boolean isTunnelRefused(ClassicHttpRequest request, ClassicHttpResponse response) {
+    boolean willLogInToProxy =
         response.getCode() == 407
             && settings.proxy().credentials().isPresent()
             && !request.containsHeader(HttpHeaders.PROXY_AUTHORIZATION);
-    return response.getCode() >= 300 && !willLogIn;
+    return response.getCode() >= 300 && !willLogInToProxy;
   }
 }

@@ -38,16 +38,16 @@ public record RequestSender(
   }
 
   /** Returns the same sender with another deadline. */
-  public RequestSender withDeadline(Instant other) {
-    return new RequestSender(transport, trustedHosts, other, rateLimitWait, pin);
+  public RequestSender withDeadline(Instant replacement) {
+    return new RequestSender(transport, trustedHosts, replacement, rateLimitWait, pin);
   }
 
-  public RequestSender withRateLimitWait(RateLimitWait other) {
-    return new RequestSender(transport, trustedHosts, deadline, other, pin);
+  public RequestSender withRateLimitWait(RateLimitWait replacement) {
+    return new RequestSender(transport, trustedHosts, deadline, replacement, pin);
   }
 
-  public RequestSender pinnedTo(Optional<ActiveNodePin> other) {
-    return new RequestSender(transport, trustedHosts, deadline, rateLimitWait, other);
+  public RequestSender pinnedTo(Optional<ActiveNodePin> replacement) {
+    return new RequestSender(transport, trustedHosts, deadline, rateLimitWait, replacement);
   }
 
   /**
@@ -66,7 +66,7 @@ public record RequestSender(
    */
   public VaultResponse send(URI address, VaultRequest request)
       throws VaultException, InterruptedException {
-    return send(address, request, OpenResponse::read);
+    return send(address, request, OpenResponse::readAndClose);
   }
 
   /**
@@ -76,11 +76,11 @@ public record RequestSender(
   public int sendForStatus(URI address, VaultRequest request)
       throws VaultException, InterruptedException {
     Reply<VaultResponse> reply =
-        exchange(
+        sendOnce(
             address,
             request,
-            transport.prepare(address, request),
-            open -> open.requireServingNode().read());
+            transport.newExchange(address, request),
+            openResponse -> openResponse.requireServingNode().readAndClose());
     return reply.response().status();
   }
 
@@ -116,27 +116,28 @@ public record RequestSender(
    * @param reader the function that reads the response. Unless it throws, it must close the
    *     response, or return an object through which the caller closes it
    */
-  public <T> T send(URI first, VaultRequest request, Reader<T> reader)
+  public <T> T send(URI firstAddress, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
-    Instant firstTry = Instant.now();
-    Reader<Optional<T>> unlessRateLimited = skippingRateLimited(reader, firstTry, () -> true);
+    Instant firstTryStart = Instant.now();
+    Reader<Optional<T>> rateLimitAwareReader =
+        skippingRateLimited(reader, firstTryStart, () -> true);
     while (true) {
-      Optional<T> value = sendRetryingOtherNodes(first, request, unlessRateLimited);
+      Optional<T> value = sendRetryingOtherNodes(firstAddress, request, rateLimitAwareReader);
       if (value.isPresent()) {
         return value.get();
       }
-      rateLimitWait.sleepBeforeRetry(firstTry);
+      rateLimitWait.sleepBeforeRetry(firstTryStart);
     }
   }
 
   /** Returns a reader that returns nothing for a rate limit's 429 that is worth waiting for. */
   private <T> Reader<Optional<T>> skippingRateLimited(
-      Reader<T> reader, Instant firstTry, BooleanSupplier isRepeatable) {
+      Reader<T> reader, Instant firstTryStart, BooleanSupplier isRepeatable) {
     return response -> {
       boolean willRetry =
           response.isRateLimited()
               && isRepeatable.getAsBoolean()
-              && rateLimitWait.shouldRetry(response.address(), firstTry, deadline);
+              && rateLimitWait.shouldRetry(response.address(), firstTryStart, deadline);
       return willRetry ? Optional.empty() : Optional.of(reader.read(response));
     };
   }
@@ -150,26 +151,27 @@ public record RequestSender(
    * such guarantee, so it is never retried. A request for one particular node is retried only after
    * a redirect.
    */
-  private <T> T sendRetryingOtherNodes(URI first, VaultRequest request, Reader<T> reader)
+  private <T> T sendRetryingOtherNodes(URI firstAddress, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
-    boolean anyNodeWillDo = pin.isEmpty() && !request.operation().isForOneNode();
-    Reader<T> unlessNodeCannotServe =
-        anyNodeWillDo ? response -> reader.read(response.requireServingNode()) : reader;
+    boolean mayUseAnyNode = pin.isEmpty() && !request.operation().isForOneNode();
+    Reader<T> nodeCheckingReader =
+        mayUseAnyNode ? response -> reader.read(response.requireServingNode()) : reader;
     for (int attempt = 1; attempt < HttpTransport.TRIES_THROUGH_BALANCER; attempt++) {
       Instant start = Instant.now();
       try {
-        return followRedirects(first, request, unlessNodeCannotServe, transport::hasNeverResponded);
-      } catch (VaultException.Redirected | VaultException.CannotServe unusable) {
-        boolean mayRepeat = anyNodeWillDo || unusable instanceof VaultException.Redirected;
+        return followRedirects(
+            firstAddress, request, nodeCheckingReader, transport::hasNeverResponded);
+      } catch (VaultException.Redirected | VaultException.CannotServe nodeFailure) {
+        boolean mayRepeat = mayUseAnyNode || nodeFailure instanceof VaultException.Redirected;
         if (!mayRepeat || !Instant.now().isBefore(deadline)) {
-          throw unusable;
+          throw nodeFailure;
         }
         transport.prepareRetryOnOtherNode(start);
       }
     }
     // No retry follows the last attempt, so it takes what it gets: the reader sees even a sealed
     // node's response, and a redirect is followed even to an address that has never responded.
-    return followRedirects(first, request, reader, _ -> false);
+    return followRedirects(firstAddress, request, reader, _ -> false);
   }
 
   /**
@@ -178,48 +180,50 @@ public record RequestSender(
    * @param isUnreachable selects the targets for which to fail at once, without trying to connect
    */
   private <T> T followRedirects(
-      URI first, VaultRequest request, Reader<T> reader, Predicate<URI> isUnreachable)
+      URI firstAddress, VaultRequest request, Reader<T> reader, Predicate<URI> isUnreachable)
       throws VaultException, InterruptedException {
-    RedirectChain redirects = new RedirectChain(trustedHosts, first);
-    URI address = first;
+    RedirectChain redirects = new RedirectChain(trustedHosts, firstAddress);
+    URI address = firstAddress;
     while (true) {
       Reply<T> reply;
       try {
-        reply = exchange(address, request, transport.prepare(address, request), reader);
+        reply = sendOnce(address, request, transport.newExchange(address, request), reader);
       } catch (VaultException failure) {
         boolean isTargetUnreachable =
-            failure.outcome() == Outcome.NOT_SENT && !address.equals(first);
-        throw isTargetUnreachable ? unreachableLeaderError(failure.getMessage(), first) : failure;
+            failure.outcome() == Outcome.NOT_SENT && !address.equals(firstAddress);
+        throw isTargetUnreachable
+            ? unreachableLeaderError(failure.getMessage(), firstAddress)
+            : failure;
       }
-      if (reply instanceof Value<T> read) {
-        return read.value();
+      if (reply instanceof ValueReply<T> valueReply) {
+        return valueReply.value();
       }
 
       OpenResponse redirect = reply.response();
       if (pin.isPresent() && redirect.status() == 307) {
         throw ActiveNodePin.noLongerActiveError(address).setOutcome(Outcome.REFUSED);
       }
-      address = redirects.follow(redirect);
+      address = redirects.nextAddress(redirect);
       if (isUnreachable.test(address)) {
         throw unreachableLeaderError(
-            request.operation().errorPrefix(address) + "no connection", first);
+            request.operation().errorPrefix(address) + "no connection", firstAddress);
       }
     }
   }
 
-  private static VaultException unreachableLeaderError(String problem, URI first) {
+  private static VaultException unreachableLeaderError(String problem, URI firstAddress) {
     return new VaultException.Redirected(
             "%s. The request was redirected to that address by %s. %s"
-                .formatted(problem, first, VaultErrorHints.BALANCER_ADVICE))
+                .formatted(problem, firstAddress, VaultErrorHints.BALANCER_ADVICE))
         .setMessageWithoutAdvice(
-            first + " redirected the request to a leader that can't be reached");
+            firstAddress + " redirected the request to a leader that can't be reached");
   }
 
   /**
    * Sends a large body that can be read only once. The client waits for the node's 100 Continue, so
    * that the node can refuse the request before gigabytes are sent.
    *
-   * @param isUnread the check whether nothing has been read from the body yet. Only then can a
+   * @param isBodyUnread the check whether nothing has been read from the body yet. Only then can a
    *     rate-limited request be retried
    */
   public VaultResponse upload(
@@ -227,34 +231,35 @@ public record RequestSender(
       VaultRequest request,
       HttpEntity body,
       Reader<VaultResponse> reader,
-      BooleanSupplier isUnread)
+      BooleanSupplier isBodyUnread)
       throws VaultException, InterruptedException {
-    Instant firstTry = Instant.now();
-    Reader<Optional<VaultResponse>> unlessRateLimited =
-        skippingRateLimited(reader, firstTry, isUnread);
+    Instant firstTryStart = Instant.now();
+    Reader<Optional<VaultResponse>> rateLimitAwareReader =
+        skippingRateLimited(reader, firstTryStart, isBodyUnread);
     while (true) {
-      Optional<VaultResponse> response = uploadOnce(address, request, body, unlessRateLimited);
+      Optional<VaultResponse> response = uploadOnce(address, request, body, rateLimitAwareReader);
       if (response.isPresent()) {
         return response.get();
       }
-      rateLimitWait.sleepBeforeRetry(firstTry);
+      rateLimitWait.sleepBeforeRetry(firstTryStart);
     }
   }
 
   private <T> T uploadOnce(URI address, VaultRequest request, HttpEntity body, Reader<T> reader)
       throws VaultException, InterruptedException {
-    Exchange http = transport.prepare(address, request);
-    http.setEntity(body);
-    http.setConfig(RequestConfig.copy(http.getConfig()).setExpectContinueEnabled(true).build());
+    Exchange exchange = transport.newExchange(address, request);
+    exchange.setEntity(body);
+    exchange.setConfig(
+        RequestConfig.copy(exchange.getConfig()).setExpectContinueEnabled(true).build());
     if (rateLimitWait.hasWaited()) {
       // Send "Connection: close", because on a keep-alive connection Vault consumes part of the
       // body before it responds with 429, which prevents a retry. Do so only once a quota has been
       // hit, because behind a load balancer, a new connection may lead to another node.
-      http.setHeader(HttpHeaders.CONNECTION, "close");
+      exchange.setHeader(HttpHeaders.CONNECTION, "close");
     }
-    Reply<T> reply = exchange(address, request, http, reader);
-    if (reply instanceof Value<T> read) {
-      return read.value();
+    Reply<T> reply = sendOnce(address, request, exchange, reader);
+    if (reply instanceof ValueReply<T> valueReply) {
+      return valueReply.value();
     }
 
     // Only Vault's own redirect proves that no node has processed the upload.
@@ -262,35 +267,40 @@ public record RequestSender(
     if (redirect.status() != 307) {
       throw redirect.nonVaultRedirectError();
     }
-    RedirectChain.requireLeaderIn(redirect);
+    RedirectChain.requireLeaderAddress(redirect);
     throw new VaultException.Redirected(
         "%sthe node redirected the request, so it is no longer the leader. Run the command again. %s"
             .formatted(request.operation().errorPrefix(address), VaultErrorHints.BALANCER_ADVICE));
   }
 
-  private <T> Reply<T> exchange(URI address, VaultRequest request, Exchange http, Reader<T> reader)
+  private <T> Reply<T> sendOnce(
+      URI address, VaultRequest request, Exchange exchange, Reader<T> reader)
       throws VaultException, InterruptedException {
     try {
       return BoundedCall.run(
-          () -> read(transport.send(address, request, http, pin), reader), deadline, http::abort);
+          () -> toReply(transport.send(address, request, exchange, pin), reader),
+          deadline,
+          exchange::abort);
     } catch (IOException failure) {
-      VaultException explained =
-          failure instanceof VaultException known
-              ? known
+      VaultException explainedFailure =
+          failure instanceof VaultException vaultFailure
+              ? vaultFailure
               : new ConnectionErrorMapper(
                       settings(), address, request.operation(), transport.progressOf(address))
                   .explain(failure);
-      throw http.mayHaveArrived() ? explained : explained.setOutcome(Outcome.NOT_SENT);
+      throw exchange.mayHaveArrived()
+          ? explainedFailure
+          : explainedFailure.setOutcome(Outcome.NOT_SENT);
     }
   }
 
-  private static <T> Reply<T> read(OpenResponse response, Reader<T> reader) throws IOException {
+  private static <T> Reply<T> toReply(OpenResponse response, Reader<T> reader) throws IOException {
     if (response.status() / 100 == 3) {
       response.close();
       return new Redirect<>(response);
     }
     try {
-      return new Value<>(response, reader.read(response));
+      return new ValueReply<>(response, reader.read(response));
     } catch (IOException | RuntimeException failure) {
       response.close();
       throw failure;
@@ -303,7 +313,7 @@ public record RequestSender(
   }
 
   /** A response that a {@link Reader} has turned into a value. */
-  private record Value<T>(OpenResponse response, T value) implements Reply<T> {}
+  private record ValueReply<T>(OpenResponse response, T value) implements Reply<T> {}
 
   /** A 3xx response, which is already closed. */
   private record Redirect<T>(OpenResponse response) implements Reply<T> {}

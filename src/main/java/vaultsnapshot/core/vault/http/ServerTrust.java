@@ -14,15 +14,15 @@ import vaultsnapshot.core.errors.Failures;
  * JVM's own errors don't say which certificate they mean.
  */
 final class ServerTrust extends X509ExtendedTrustManager {
-  private final X509ExtendedTrustManager verifier;
+  private final X509ExtendedTrustManager delegate;
 
-  ServerTrust(X509ExtendedTrustManager verifier) {
-    this.verifier = verifier;
+  ServerTrust(X509ExtendedTrustManager delegate) {
+    this.delegate = delegate;
   }
 
   /** Returns the certificates that the server sent, if their rejection caused the failure. */
   static Optional<List<X509Certificate>> rejectedChain(Throwable failure) {
-    return Failures.chain(failure).stream()
+    return Failures.causeChain(failure).stream()
         .filter(Rejected.class::isInstance)
         .map(cause -> ((Rejected) cause).chain)
         .findFirst();
@@ -31,14 +31,14 @@ final class ServerTrust extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    verifier.checkServerTrusted(chain, authType);
+    delegate.checkServerTrusted(chain, authType);
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
     try {
-      verifier.checkServerTrusted(chain, authType, socket);
+      delegate.checkServerTrusted(chain, authType, socket);
     } catch (CertificateException failure) {
       throw new Rejected(List.of(chain), failure);
     }
@@ -47,30 +47,30 @@ final class ServerTrust extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    verifier.checkServerTrusted(chain, authType, engine);
+    delegate.checkServerTrusted(chain, authType, engine);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    verifier.checkClientTrusted(chain, authType);
+    delegate.checkClientTrusted(chain, authType);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
-    verifier.checkClientTrusted(chain, authType, socket);
+    delegate.checkClientTrusted(chain, authType, socket);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    verifier.checkClientTrusted(chain, authType, engine);
+    delegate.checkClientTrusted(chain, authType, engine);
   }
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return verifier.getAcceptedIssuers();
+    return delegate.getAcceptedIssuers();
   }
 
   /** The JVM's rejection of a server's certificate chain, with that chain. */

@@ -21,15 +21,15 @@ import vaultsnapshot.core.config.Secret;
  */
 final class SocksHandshake {
   private static final int VERSION = 5;
-  private static final int NO_LOGIN = 0;
-  private static final int PASSWORD = 2;
+  private static final int AUTH_NONE = 0;
+  private static final int AUTH_PASSWORD = 2;
   private static final int CONNECT = 1;
   private static final int IPV4 = 1;
-  private static final int NAME = 3;
+  private static final int DOMAIN_NAME = 3;
   private static final int IPV6 = 4;
 
   /** The meaning of each reply code, from 1. */
-  private static final List<String> FAILURES =
+  private static final List<String> FAILURE_MESSAGES =
       List.of(
           "general failure",
           "not allowed",
@@ -52,7 +52,7 @@ final class SocksHandshake {
   void connect(InetSocketAddress target, Optional<Secret> credentials) throws IOException {
     try {
       logIn(credentials);
-      out.write(request(target));
+      out.write(buildConnectRequest(target));
       readReply();
     } catch (EOFException closed) {
       // OpenSSH does this if it can't reach the target.
@@ -63,20 +63,20 @@ final class SocksHandshake {
   private void logIn(Optional<Secret> credentials) throws IOException {
     out.write(
         credentials.isPresent()
-            ? new byte[] {VERSION, 2, NO_LOGIN, PASSWORD}
-            : new byte[] {VERSION, 1, NO_LOGIN});
-    int method = readAfterVersion();
-    if (method == NO_LOGIN) {
+            ? new byte[] {VERSION, 2, AUTH_NONE, AUTH_PASSWORD}
+            : new byte[] {VERSION, 1, AUTH_NONE});
+    int method = readByteAfterVersion();
+    if (method == AUTH_NONE) {
       return;
     }
-    if (method != PASSWORD || credentials.isEmpty()) {
+    if (method != AUTH_PASSWORD || credentials.isEmpty()) {
       throw new ConnectException("the proxy requires a login that wasn't offered");
     }
-    String[] parts = credentials.get().value().split(":", 2);
+    String[] userAndPassword = credentials.get().value().split(":", 2);
     ByteArrayOutputStream login = new ByteArrayOutputStream();
     login.write(1);
-    writeText(login, parts[0]);
-    writeText(login, parts.length > 1 ? parts[1] : "");
+    writeText(login, userAndPassword[0]);
+    writeText(login, userAndPassword.length > 1 ? userAndPassword[1] : "");
     login.writeTo(out);
     in.skipNBytes(1);
     if (in.readUnsignedByte() != 0) {
@@ -84,15 +84,15 @@ final class SocksHandshake {
     }
   }
 
-  private static byte[] request(InetSocketAddress target) throws ConnectException {
+  private static byte[] buildConnectRequest(InetSocketAddress target) throws ConnectException {
     ByteArrayOutputStream request = new ByteArrayOutputStream();
     request.writeBytes(new byte[] {VERSION, CONNECT, 0});
     try {
       byte[] address = InetAddress.ofLiteral(target.getHostString()).getAddress();
       request.write(address.length == 4 ? IPV4 : IPV6);
       request.writeBytes(address);
-    } catch (IllegalArgumentException isName) {
-      request.write(NAME);
+    } catch (IllegalArgumentException notAnIpAddress) {
+      request.write(DOMAIN_NAME);
       writeText(request, target.getHostString());
     }
     request.write(target.getPort() >> Byte.SIZE);
@@ -101,31 +101,33 @@ final class SocksHandshake {
   }
 
   private void readReply() throws IOException {
-    int code = readAfterVersion();
+    int code = readByteAfterVersion();
     if (code != 0) {
       throw new ConnectException(
           "the proxy returned "
-              + (code <= FAILURES.size() ? "'" + FAILURES.get(code - 1) + "'" : code));
+              + (code <= FAILURE_MESSAGES.size()
+                  ? "'" + FAILURE_MESSAGES.get(code - 1) + "'"
+                  : code));
     }
     in.skipNBytes(1);
     int addressBytes =
         switch (in.readUnsignedByte()) {
           case IPV4 -> 4;
           case IPV6 -> 16;
-          case NAME -> in.readUnsignedByte();
-          default -> throw notSocks();
+          case DOMAIN_NAME -> in.readUnsignedByte();
+          default -> throw notSocksError();
         };
     in.skipNBytes(addressBytes + Short.BYTES);
   }
 
-  private int readAfterVersion() throws IOException {
+  private int readByteAfterVersion() throws IOException {
     if (in.readUnsignedByte() != VERSION) {
-      throw notSocks();
+      throw notSocksError();
     }
     return in.readUnsignedByte();
   }
 
-  private static ConnectException notSocks() {
+  private static ConnectException notSocksError() {
     return new ConnectException("the proxy's response isn't SOCKS5");
   }
 

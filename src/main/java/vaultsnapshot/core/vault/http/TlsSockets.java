@@ -52,29 +52,32 @@ public final class TlsSockets {
    *
    * @param onCertificateRequest receives the address of a server that asks for a client certificate
    */
-  static TlsSocketStrategy of(VaultSettings settings, Consumer<URI> onCertificateRequest) {
-    SSLContext context = context(settings.caCertificates(), settings.clientCertificate());
-    TlsSocketStrategy checkedByJvm =
+  static TlsSocketStrategy newStrategy(VaultSettings settings, Consumer<URI> onCertificateRequest) {
+    SSLContext context = newSslContext(settings.caCertificates(), settings.clientCertificate());
+    TlsSocketStrategy jvmVerifierStrategy =
         new DefaultClientTlsStrategy(context, HostnameVerificationPolicy.BUILTIN, null);
     // The JVM's host name verification rejects every name with an underscore, so Apache's verifier
     // checks those names.
-    TlsSocketStrategy checkedByClient =
+    TlsSocketStrategy apacheVerifierStrategy =
         new DefaultClientTlsStrategy(
             context, HostnameVerificationPolicy.CLIENT, new DefaultHostnameVerifier());
-    return (socket, host, port, attachment, http) -> {
+    return (socket, host, port, attachment, httpContext) -> {
       // The JVM sends this name as SNI and compares it with the server's certificate.
-      String name = settings.tlsServerName().orElse(host);
-      long fromProxy = ((BufferedSocket) socket).received();
-      URI address = ((Exchange) http.getAttribute(RequestExecutor.EXCHANGE)).address();
-      TlsSocketStrategy strategy = name.contains("_") ? checkedByClient : checkedByJvm;
+      String serverName = settings.tlsServerName().orElse(host);
+      long bytesBeforeHandshake = ((BufferedSocket) socket).receivedBytes();
+      URI address =
+          ((Exchange) httpContext.getAttribute(RequestExecutor.EXCHANGE_ATTRIBUTE)).address();
+      TlsSocketStrategy strategy =
+          serverName.contains("_") ? apacheVerifierStrategy : jvmVerifierStrategy;
       try {
         return ScopedValue.where(
-                ReportingKeyManager.ON_REQUEST, () -> onCertificateRequest.accept(address))
-            .call(() -> strategy.upgrade(socket, name, port, attachment, http));
+                ReportingKeyManager.ON_CERTIFICATE_REQUEST,
+                () -> onCertificateRequest.accept(address))
+            .call(() -> strategy.upgrade(socket, serverName, port, attachment, httpContext));
       } catch (SSLException | SocketException failure) {
-        Throwable root = Failures.chain(failure).getLast();
+        Throwable root = Failures.causeChain(failure).getLast();
         if ((root instanceof EOFException || root instanceof SocketException)
-            && ((BufferedSocket) socket).received() == fromProxy) {
+            && ((BufferedSocket) socket).receivedBytes() == bytesBeforeHandshake) {
           throw new ClosedSilently(failure);
         }
         // Rethrow as SSLHandshakeException, because only that type tells the caller that no request
@@ -84,12 +87,15 @@ public final class TlsSockets {
     };
   }
 
-  private static SSLContext context(
-      List<X509Certificate> cas, Optional<ClientCertificate> clientCertificate) {
+  private static SSLContext newSslContext(
+      List<X509Certificate> caCertificates, Optional<ClientCertificate> clientCertificate) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       TrustManager verifier =
-          (cas.isEmpty() ? trustManagers((KeyStore) null) : trustManagers(cas))[0];
+          (caCertificates.isEmpty()
+                  ? trustManagers((KeyStore) null)
+                  : trustManagers(caCertificates))
+              [0];
       context.init(
           new KeyManager[] {new ReportingKeyManager(keyManager(clientCertificate))},
           new TrustManager[] {new ServerTrust((X509ExtendedTrustManager) verifier)},
@@ -100,12 +106,12 @@ public final class TlsSockets {
     }
   }
 
-  private static X509KeyManager keyManager(Optional<ClientCertificate> client)
+  private static X509KeyManager keyManager(Optional<ClientCertificate> clientCertificate)
       throws GeneralSecurityException, IOException {
     KeyStore store = emptyStore();
-    if (client.isPresent()) {
-      Certificate[] chain = client.get().chain().toArray(Certificate[]::new);
-      store.setKeyEntry("client", client.get().key(), NO_PASSWORD, chain);
+    if (clientCertificate.isPresent()) {
+      Certificate[] chain = clientCertificate.get().chain().toArray(Certificate[]::new);
+      store.setKeyEntry("client", clientCertificate.get().key(), NO_PASSWORD, chain);
     }
     KeyManagerFactory factory =
         KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
@@ -113,10 +119,10 @@ public final class TlsSockets {
     return (X509KeyManager) factory.getKeyManagers()[0];
   }
 
-  private static TrustManager[] trustManagers(List<X509Certificate> cas)
+  private static TrustManager[] trustManagers(List<X509Certificate> caCertificates)
       throws GeneralSecurityException, IOException {
     KeyStore store = emptyStore();
-    for (X509Certificate ca : cas) {
+    for (X509Certificate ca : caCertificates) {
       store.setCertificateEntry("ca-" + store.size(), ca);
     }
     return trustManagers(store);

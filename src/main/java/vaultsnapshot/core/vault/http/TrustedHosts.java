@@ -33,62 +33,63 @@ public record TrustedHosts(VaultSettings settings) {
    * @return the addresses that can lead to the leader, as in {@link #addressesFor}
    * @throws VaultException if the address is invalid or its host isn't trusted
    */
-  public List<URI> trustedLeaderAddresses(String messagePrefix, URI node, String address)
+  public List<URI> requireTrustedLeader(String messagePrefix, URI node, String address)
       throws VaultException {
     URI leader;
     try {
       leader = VaultAddressParser.parse(address);
-    } catch (VaultAddressParser.UnusableAddressException unusable) {
+    } catch (VaultAddressParser.UnusableAddressException unusableAddress) {
       // Don't quote an address with an @, because it can contain a password.
       throw new VaultException(
           "%sthe leader's address %s%s. Correct api_addr in the leader's configuration"
               .formatted(
                   messagePrefix,
                   address.contains("@") ? "" : address + " ",
-                  unusable.getMessage()));
+                  unusableAddress.getMessage()));
     }
     if (!leader.getScheme().equals(node.getScheme())) {
       throw new VaultException(
           "%sthe leader's address %s is not %s. Correct api_addr in the leader's configuration"
               .formatted(messagePrefix, leader, node.getScheme()));
     }
-    List<URI> located = addressesFor(leader);
-    if (!contains(located.getFirst())) {
+    List<URI> leaderAddresses = addressesFor(leader);
+    if (!isTrusted(leaderAddresses.getFirst())) {
       throw new VaultException(
           "%sthe request wasn't sent to the leader %s, because the CLI and the function only trust hosts that you have configured. If this node belongs to your cluster, add %s to VAULT_ADDR (a comma-separated list). For the function, add it to the stack parameter VaultAddr, or its host to allowed_hosts in the Secrets Manager secret"
               .formatted(messagePrefix, leader, leader));
     }
-    return located;
+    return leaderAddresses;
   }
 
   /**
-   * Returns the addresses that can lead to a node that advertises the address {@code reported}.
+   * Returns the addresses that can lead to a node that advertises the address {@code
+   * reportedAddress}.
    *
    * <p>Usually, that is only the reported address. But a node behind a gateway may be reported
    * without the gateway's path prefix, because Vault's redirects drop the path of api_addr, and
    * many clusters don't set a path there. For such an address, the result is all configured
    * addresses that add a path to it.
    */
-  public List<URI> addressesFor(URI reported) {
-    URI address = normalized(reported);
-    List<URI> withPath =
+  public List<URI> addressesFor(URI reportedAddress) {
+    URI address = normalized(reportedAddress);
+    List<URI> gatewayAddresses =
         settings.addresses().stream()
-            .filter(configured -> configured.toString().startsWith(address + "/"))
+            .filter(configuredAddress -> configuredAddress.toString().startsWith(address + "/"))
             .toList();
     boolean isRoot = address.getRawPath().isEmpty() && !settings.addresses().contains(address);
-    return isRoot && !withPath.isEmpty() ? withPath : List.of(reported);
+    return isRoot && !gatewayAddresses.isEmpty() ? gatewayAddresses : List.of(reportedAddress);
   }
 
   private static URI normalized(URI address) {
     try {
       return VaultAddressParser.parse(address.toString());
-    } catch (VaultAddressParser.UnusableAddressException unusable) {
+    } catch (VaultAddressParser.UnusableAddressException unusableAddress) {
       return address;
     }
   }
 
   /** Returns whether {@code target} may receive tokens and passwords. */
-  public boolean contains(URI target) {
+  public boolean isTrusted(URI target) {
     URI address = normalized(target);
     if (settings.proxy().sendsPlaintextOffHost(address)) {
       return false;
@@ -102,7 +103,7 @@ public record TrustedHosts(VaultSettings settings) {
     String host = VaultAddressParser.host(target);
     return settings.addresses().stream().map(VaultAddressParser::host).anyMatch(host::equals)
         || settings.allowedHosts().stream().anyMatch(pattern -> pattern.matches(target))
-        || hasPrivateCa();
+        || hasOnlyPrivateCas();
   }
 
   /**
@@ -111,23 +112,25 @@ public record TrustedHosts(VaultSettings settings) {
    * intermediate certificate doesn't show whether its root is public, so the root must be
    * configured too.
    */
-  private boolean hasPrivateCa() {
-    List<X509Certificate> cas = settings.caCertificates();
+  private boolean hasOnlyPrivateCas() {
+    List<X509Certificate> caCertificates = settings.caCertificates();
     Set<X500Principal> subjects =
-        cas.stream()
+        caCertificates.stream()
             .map(X509Certificate::getSubjectX500Principal)
             .collect(Collectors.toUnmodifiableSet());
-    if (cas.isEmpty()
-        || !cas.stream()
+    if (caCertificates.isEmpty()
+        || !caCertificates.stream()
             .map(X509Certificate::getIssuerX500Principal)
             .allMatch(subjects::contains)) {
       return false;
     }
-    Set<PublicKey> publicCas = publicCas();
-    return cas.stream().map(X509Certificate::getPublicKey).noneMatch(publicCas::contains);
+    Set<PublicKey> publicCaKeys = publicCaKeys();
+    return caCertificates.stream()
+        .map(X509Certificate::getPublicKey)
+        .noneMatch(publicCaKeys::contains);
   }
 
-  private static Set<PublicKey> publicCas() {
+  private static Set<PublicKey> publicCaKeys() {
     try {
       return Arrays.stream(TlsSockets.trustManagers(null))
           .filter(X509TrustManager.class::isInstance)

@@ -20,7 +20,7 @@ public final class VaultErrorHints {
   /** OpenBao's error for a request to a sealed namespace, or to one below it. It names neither. */
   public static final String SEALED_NAMESPACE_ERROR = "namespace is sealed";
 
-  private static final String BODY_LIMIT =
+  private static final String BODY_LIMIT_ADVICE =
       "Increase the request body limit of any gateway or load balancer in front of Vault (client_max_body_size in nginx), or max_request_size in Vault's listener";
 
   /**
@@ -30,7 +30,7 @@ public final class VaultErrorHints {
   public static final String CREATE_TOKEN_COMMAND =
       "vault token create -orphan -period=768h -policy=snapshot";
 
-  private static final String UNKNOWN_TOKEN =
+  private static final String INVALID_TOKEN_CAUSES =
       "The token has expired, was revoked, or belongs to another cluster";
 
   /**
@@ -38,22 +38,22 @@ public final class VaultErrorHints {
    * cause.
    */
   public static final String INVALID_TOKEN_ADVICE =
-      UNKNOWN_TOKEN
+      INVALID_TOKEN_CAUSES
           + ". On the command line, run 'vault login' again, and update or unset VAULT_TOKEN if it is set";
 
   /** The advice to give if Vault's error message contains {@code errorPart}. */
   private record Hint(String errorPart, String text) {}
 
-  private static final String NOT_RAFT =
+  private static final String NOT_RAFT_ADVICE =
       "The cluster's storage is not Raft, and only Raft storage has snapshots";
 
-  private static final String READ_TIMEOUT =
+  private static final String READ_TIMEOUT_ADVICE =
       "Vault stopped reading the upload. Increase http_read_timeout in the listener's configuration, and http_write_timeout if it is set, for example to 30m, and restart the node";
 
-  private static final String HAS_CLUSTER =
+  private static final String ALREADY_IN_CLUSTER_ADVICE =
       "The node already belongs to a Raft cluster and needs no bootstrap";
 
-  private static final List<Hint> BY_ERROR =
+  private static final List<Hint> HINTS =
       List.of(
           new Hint("invalid token", INVALID_TOKEN_ADVICE),
           new Hint(
@@ -67,17 +67,17 @@ public final class VaultErrorHints {
               "The request exceeds one of Vault's JSON limits. Increase the matching listener setting, such as max_json_object_entry_count or max_json_string_value_length, on each node, and restart the nodes"),
           new Hint(SEALED_NAMESPACE_ERROR, "Unseal the request's namespace with its own keys"),
           new Hint("is sealed", "Unseal the node"),
-          new Hint("i/o timeout", READ_TIMEOUT),
-          new Hint("unexpected EOF", READ_TIMEOUT),
-          new Hint("failed to read request body", READ_TIMEOUT),
+          new Hint("i/o timeout", READ_TIMEOUT_ADVICE),
+          new Hint("unexpected EOF", READ_TIMEOUT_ADVICE),
+          new Hint("failed to read request body", READ_TIMEOUT_ADVICE),
           new Hint(
               "different autoseal key",
               "The cluster's seal couldn't decrypt the snapshot. Check that the cluster can use its seal key, including older versions of that key. If the key was replaced or lost, follow docs/outage/cluster-lost.md. With OpenBao's static seal, also check that you didn't reuse current_key_id for a new key"),
           new Hint(
               "snapshot-force",
               "The cluster rejected the snapshot because it was taken with different unseal keys. Follow docs/outage/cluster-lost.md to restore it into a new cluster. You will need the unseal keys that were valid when the snapshot was taken"),
-          new Hint("already has state", HAS_CLUSTER),
-          new Hint("keyring already present", HAS_CLUSTER),
+          new Hint("already has state", ALREADY_IN_CLUSTER_ADVICE),
+          new Hint("keyring already present", ALREADY_IN_CLUSTER_ADVICE),
           new Hint(
               "readonly storage",
               "With standby reads enabled, OpenBao can't write to its storage while it starts the Raft cluster. Set disable_standby_reads = true in the node's configuration, then restart and unseal the node"),
@@ -90,12 +90,12 @@ public final class VaultErrorHints {
   /**
    * Returns advice on how to fix an error, or an empty string if Vault's message is clear enough.
    */
-  public static String of(VaultOperation operation, int status, String errors) {
-    if (operation.path().contains("/raft/") && isUnsupported(errors)) {
-      return NOT_RAFT;
+  public static String adviceFor(VaultOperation operation, int status, String errorText) {
+    if (operation.path().contains("/raft/") && isUnsupported(errorText)) {
+      return NOT_RAFT_ADVICE;
     }
-    for (Hint hint : BY_ERROR) {
-      if (errors.contains(hint.errorPart())) {
+    for (Hint hint : HINTS) {
+      if (errorText.contains(hint.errorPart())) {
         return hint.text();
       }
     }
@@ -110,13 +110,13 @@ public final class VaultErrorHints {
     return switch (status) {
       case 403 ->
           "The token's policy in the root namespace needs: %s. If the policy is correct, check whether the token has expired, has reached its use limit, belongs to a child namespace, or isn't valid for this IP address (token_bound_cidrs)"
-              .formatted(operation.policy());
+              .formatted(operation.policyRule());
       case 404 ->
           "The server doesn't have this API endpoint. Check VAULT_ADDR and the server's version"
               + (operation.path().contains("/raft/")
                   ? ". This endpoint requires Raft storage on OpenBao or Vault 1.4.2 or later (Vault Enterprise isn't required)"
                   : "");
-      case 413 -> BODY_LIMIT;
+      case 413 -> BODY_LIMIT_ADVICE;
       case 429 ->
           "A Vault rate limit quota rejected the request. If an earlier 'vault-snapshot recover' or 'undo' didn't finish, run 'vault-snapshot end-pause' to remove any rate limit that it left behind. Otherwise, raise the quota, or exempt the path in sys/quotas/config. With 'recover' and 'undo', a lower --parallelism may be enough";
       case 500 -> "Check the node's log";
@@ -128,14 +128,14 @@ public final class VaultErrorHints {
   }
 
   /** Returns advice on an error that doesn't come from Vault's API. */
-  static String ofGateway(VaultOperation operation, URI address, int status, String body) {
+  static String gatewayAdvice(VaultOperation operation, URI address, int status, String body) {
     if (body.contains(PLAIN_HTTP_ERROR)) {
       return address.getScheme().equals("http")
           ? "Use https:// in VAULT_ADDR"
           : "The request left here with TLS, so a proxy forwards it without TLS. Configure that proxy to use https:// for Vault";
     }
     return switch (status) {
-      case 413 -> BODY_LIMIT;
+      case 413 -> BODY_LIMIT_ADVICE;
       case 429 ->
           "Raise the gateway's rate limit. With 'recover' and 'undo', a lower --parallelism may be enough";
       case 504, 524 ->
@@ -151,8 +151,8 @@ public final class VaultErrorHints {
    * a CLI user's own token, not with a token from the function's login or its Secrets Manager
    * secret.
    */
-  static String forOrigin(String hint, VaultRequest.TokenOrigin origin) {
-    String cause = hint.equals(INVALID_TOKEN_ADVICE) ? UNKNOWN_TOKEN : hint;
+  static String adaptToTokenOrigin(String hint, VaultRequest.TokenOrigin origin) {
+    String cause = hint.equals(INVALID_TOKEN_ADVICE) ? INVALID_TOKEN_CAUSES : hint;
     return switch (origin) {
       case USER -> hint;
       case LOGIN -> cause;
@@ -164,7 +164,7 @@ public final class VaultErrorHints {
   }
 
   /** Returns whether the server doesn't support the request, so that a retry can't help. */
-  static boolean isUnsupported(String errors) {
-    return errors.contains("raft storage is not in use") || errors.contains("not supported");
+  static boolean isUnsupported(String errorText) {
+    return errorText.contains("raft storage is not in use") || errorText.contains("not supported");
   }
 }

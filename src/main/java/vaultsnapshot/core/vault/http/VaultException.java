@@ -61,12 +61,12 @@ public sealed class VaultException extends ExplainedException {
   }
 
   /** Records a proven outcome, and returns this exception. */
-  public VaultException setOutcome(Outcome proven) {
-    outcome = proven;
+  public VaultException setOutcome(Outcome provenOutcome) {
+    outcome = provenOutcome;
     return this;
   }
 
-  VaultException withStatus(int httpStatus) {
+  VaultException setStatus(int httpStatus) {
     status = httpStatus;
     return this;
   }

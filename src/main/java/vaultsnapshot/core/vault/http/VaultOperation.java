@@ -45,12 +45,12 @@ public enum VaultOperation {
 
   private final String label;
   private final String path;
-  private final String capabilities;
+  private final String joinedCapabilities;
 
   VaultOperation(String label, String path, String... capabilities) {
     this.label = label;
     this.path = path;
-    this.capabilities = String.join("\", \"", capabilities);
+    this.joinedCapabilities = String.join("\", \"", capabilities);
   }
 
   String path() {
@@ -61,7 +61,7 @@ public enum VaultOperation {
     if (this == DELETE) {
       return "DELETE";
     }
-    return capabilities.contains("update") ? "POST" : "GET";
+    return joinedCapabilities.contains("update") ? "POST" : "GET";
   }
 
   /** Returns whether the request or its response contains a snapshot. */
@@ -110,35 +110,36 @@ public enum VaultOperation {
   }
 
   /** Returns the Vault policy rule, in HCL, that allows this operation. */
-  String policy() {
-    return "path \"" + path + "\" { capabilities = [\"" + capabilities + "\"] }";
+  String policyRule() {
+    return "path \"" + path + "\" { capabilities = [\"" + joinedCapabilities + "\"] }";
   }
 
   /**
    * Returns the exception that says that a response came from a gateway or another server, and not
    * from Vault.
    *
-   * @param answer a description of the response, such as "a web page"
-   * @param leadsToVault whether Vault has responded at this address before
+   * @param responseDescription a description of the response, such as "a web page"
+   * @param hasVaultResponded whether Vault has responded at this address before
    */
-  VaultException notFromVaultError(URI address, String answer, boolean leadsToVault) {
+  VaultException notFromVaultError(
+      URI address, String responseDescription, boolean hasVaultResponded) {
     return new VaultException(
         "%sthe response (%s) doesn't come from Vault%s. %s"
             .formatted(
                 errorPrefix(address),
-                answer,
-                leadsToVault ? ", although earlier responses at this address did" : "",
+                responseDescription,
+                hasVaultResponded ? ", although earlier responses at this address did" : "",
                 ConnectionHelp.SEE_TROUBLESHOOTING));
   }
 
   /**
    * Returns the exception for a response that lacks some expected content.
    *
-   * @param data the name of the missing content, such as "seal status"
+   * @param contentName the name of the missing content, such as "seal status"
    */
-  public VaultException missingContentError(URI address, String data) {
+  public VaultException missingContentError(URI address, String contentName) {
     return new VaultException(
         "%sthe response has no %s. %s"
-            .formatted(errorPrefix(address), data, ConnectionHelp.SEE_TROUBLESHOOTING));
+            .formatted(errorPrefix(address), contentName, ConnectionHelp.SEE_TROUBLESHOOTING));
   }
 }

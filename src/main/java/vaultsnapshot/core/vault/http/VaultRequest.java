@@ -58,12 +58,12 @@ public record VaultRequest(
   }
 
   /**
-   * Returns a copy of this request that also redacts the values in {@code more} from error
+   * Returns a copy of this request that also redacts the values in {@code moreSecrets} from error
    * messages.
    */
-  VaultRequest redacting(List<Secret> more) {
-    List<Secret> all = Stream.concat(secrets.stream(), more.stream()).toList();
-    return new VaultRequest(operation, path, token, tokenOrigin, body, all);
+  VaultRequest withMoreSecrets(List<Secret> moreSecrets) {
+    List<Secret> allSecrets = Stream.concat(secrets.stream(), moreSecrets.stream()).toList();
+    return new VaultRequest(operation, path, token, tokenOrigin, body, allSecrets);
   }
 
   /**
@@ -72,7 +72,7 @@ public record VaultRequest(
    * such an escaped form, the whole text is replaced.
    */
   String redact(String text) {
-    List<String> values =
+    List<String> secretValues =
         Stream.concat(token.stream(), secrets.stream())
             .map(Secret::value)
             .filter(value -> !value.isEmpty())
@@ -80,16 +80,16 @@ public record VaultRequest(
             // replacement would double the text.
             .distinct()
             .toList();
-    String redacted = text;
-    for (String value : values) {
-      redacted = redacted.replace(value, REDACTED);
+    String redactedText = text;
+    for (String value : secretValues) {
+      redactedText = redactedText.replace(value, REDACTED);
     }
-    String unescaped = withoutEscapes(redacted);
-    return values.stream()
+    String unescapedText = withoutEscapes(redactedText);
+    return secretValues.stream()
             .map(VaultRequest::withoutEscapes)
-            .anyMatch(value -> !value.isEmpty() && unescaped.contains(value))
+            .anyMatch(value -> !value.isEmpty() && unescapedText.contains(value))
         ? REDACTED
-        : redacted;
+        : redactedText;
   }
 
   /**

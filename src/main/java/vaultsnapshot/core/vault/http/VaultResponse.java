@@ -15,20 +15,20 @@ import vaultsnapshot.core.vault.http.VaultException.Outcome;
  *
  * @param address the node that responded, after redirects
  * @param retryAfter the delay in the Retry-After header; zero if there is no such header
- * @param sentBy a text such as ", sent by nginx" if the Server header names a gateway, or else
- *     empty
+ * @param sentBySuffix a text such as ", sent by nginx" if the Server header names a gateway, or
+ *     else empty
  */
 public record VaultResponse(
     VaultRequest request,
     URI address,
     int status,
     Duration retryAfter,
-    String sentBy,
+    String sentBySuffix,
     String body) {
   private static final int MAX_ERROR_LENGTH = 1_000;
 
   /** Includes the statuses with which Cloudflare reports that it can't reach its origin. */
-  private static final Set<Integer> TEMPORARY =
+  private static final Set<Integer> TRANSIENT_STATUSES =
       Set.of(500, 502, 503, 504, 520, 521, 522, 523, 524, 530);
 
   /** The statuses with which a gateway asks for a login, or rejects an unknown path. */
@@ -39,18 +39,21 @@ public record VaultResponse(
    * could look like a successful write, and its 403 like a missing Vault policy. The exception's
    * message leaves out the body, which can quote the request's headers.
    *
-   * @param leadsToVault whether Vault has responded at this address before
+   * @param hasVaultResponded whether Vault has responded at this address before
    */
-  VaultResponse requireFromVault(boolean leadsToVault) throws VaultException {
-    boolean isPage = status / 100 == 2 && !body.isBlank() && !body.stripLeading().startsWith("{");
+  VaultResponse requireFromVault(boolean hasVaultResponded) throws VaultException {
+    boolean isWebPage =
+        status / 100 == 2 && !body.isBlank() && !body.stripLeading().startsWith("{");
     boolean isRejection =
         GATEWAY_REJECTION_STATUSES.contains(status) && !hasErrorList() && !isNotFound();
-    if ((isPage || isRejection) && request.operation() != VaultOperation.WEB_PAGE) {
+    if ((isWebPage || isRejection) && request.operation() != VaultOperation.WEB_PAGE) {
       throw request
           .operation()
           .notFromVaultError(
-              address, (isPage ? "a web page" : "status " + status) + sentBy, leadsToVault)
-          .withStatus(status);
+              address,
+              (isWebPage ? "a web page" : "status " + status) + sentBySuffix,
+              hasVaultResponded)
+          .setStatus(status);
     }
     return this;
   }
@@ -92,14 +95,16 @@ public record VaultResponse(
   /** Returns an exception with Vault's message and a hint. */
   public VaultException toException() {
     if (isNonVaultError()) {
-      return toException(VaultErrorHints.ofGateway(request.operation(), address, status, body));
+      return toException(VaultErrorHints.gatewayAdvice(request.operation(), address, status, body));
     }
     // Select the hint from the unredacted errors too, because redacting a short secret, such as
     // "of", can remove the words that a hint is matched on.
-    String unredacted = String.join("; ", Json.texts(json().orElseGet(JsonObject::new), "errors"));
-    String hint = VaultErrorHints.of(request.operation(), status, errors() + unredacted);
+    String unredactedErrors =
+        String.join("; ", Json.texts(json().orElseGet(JsonObject::new), "errors"));
+    String hint =
+        VaultErrorHints.adviceFor(request.operation(), status, describeErrors() + unredactedErrors);
     return toException(
-        status == 403 ? VaultErrorHints.forOrigin(hint, request.tokenOrigin()) : hint);
+        status == 403 ? VaultErrorHints.adaptToTokenOrigin(hint, request.tokenOrigin()) : hint);
   }
 
   /** Returns whether this is an error, but neither one of Vault's nor a node's health status. */
@@ -111,12 +116,16 @@ public record VaultResponse(
   }
 
   public VaultException toException(String hint) {
-    String answer =
-        "%sreturned %s: %s".formatted(request.operation().errorPrefix(address), status, errors());
-    String facts = status == 403 ? answer + ". " + DeniedRequest.describe(request) : answer;
-    return exception(hint.isEmpty() ? facts : facts + ". " + hint)
-        .withStatus(status)
-        .setMessageWithoutAdvice(answer)
+    String messageWithoutAdvice =
+        "%sreturned %s: %s"
+            .formatted(request.operation().errorPrefix(address), status, describeErrors());
+    String description =
+        status == 403
+            ? messageWithoutAdvice + ". " + DeniedRequest.describe(request)
+            : messageWithoutAdvice;
+    return exceptionForStatus(hint.isEmpty() ? description : description + ". " + hint)
+        .setStatus(status)
+        .setMessageWithoutAdvice(messageWithoutAdvice)
         .setOutcome(isRefusal() ? Outcome.REFUSED : Outcome.UNKNOWN);
   }
 
@@ -129,7 +138,7 @@ public record VaultResponse(
     return (hasErrorList() || isNotFound()) && !(status == 500 && body.contains("internal error"));
   }
 
-  private VaultException exception(String message) {
+  private VaultException exceptionForStatus(String message) {
     if (status == 403) {
       return new VaultException.PermissionDenied(message);
     }
@@ -139,7 +148,7 @@ public record VaultResponse(
     if (status == 429) {
       return new VaultException.RateLimited(message, retryAfter);
     }
-    return TEMPORARY.contains(status) && !VaultErrorHints.isUnsupported(errors())
+    return TRANSIENT_STATUSES.contains(status) && !VaultErrorHints.isUnsupported(describeErrors())
         ? VaultException.retryable(message, retryAfter)
         : new VaultException(message);
   }
@@ -147,10 +156,10 @@ public record VaultResponse(
   /**
    * Returns the exception for a response that lacks some expected content.
    *
-   * @param data the name of the missing content, such as "seal status"
+   * @param contentName the name of the missing content, such as "seal status"
    */
-  public VaultException missingContentError(String data) {
-    return request.operation().missingContentError(address, data);
+  public VaultException missingContentError(String contentName) {
+    return request.operation().missingContentError(address, contentName);
   }
 
   /** Returns the body if it is a JSON object. */
@@ -205,12 +214,12 @@ public record VaultResponse(
    * Returns Vault's error messages in quotes and in one line, without the secrets of {@code
    * request}.
    */
-  private String errors() {
+  private String describeErrors() {
     String errors =
         Json.texts(json().orElseGet(JsonObject::new), "errors").stream()
-            // Redact both before and after inOneLine, because it rewrites characters, and a secret
+            // Redact both before and after toOneLine, because it rewrites characters, and a secret
             // may match only the original text or only the rewritten text.
-            .map(error -> request.redact(inOneLine(request.redact(error))))
+            .map(error -> request.redact(toOneLine(request.redact(error))))
             .filter(error -> !error.isEmpty())
             .collect(Collectors.joining("; "));
     if (errors.isEmpty() && body.contains(VaultErrorHints.PLAIN_HTTP_ERROR)) {
@@ -218,7 +227,7 @@ public record VaultResponse(
     }
     if (errors.isEmpty()) {
       return isNonVaultError()
-          ? "an error that doesn't come from Vault" + sentBy
+          ? "an error that doesn't come from Vault" + sentBySuffix
           : "no error message from Vault";
     }
     return "'%s'"
@@ -232,7 +241,7 @@ public record VaultResponse(
    * Converts Vault's multi-line list of errors to one line, and removes control characters, which
    * could manipulate a terminal.
    */
-  private static String inOneLine(String error) {
+  private static String toOneLine(String error) {
     return error
         // Remove the heading, such as "2 errors occurred:". Its number may have been redacted, if a
         // secret is a digit such as "1".

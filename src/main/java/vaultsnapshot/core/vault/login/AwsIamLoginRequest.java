@@ -34,16 +34,16 @@ public final class AwsIamLoginRequest {
   private AwsIamLoginRequest() {}
 
   /** Returns a signer that uses the AWS credentials of this process. */
-  public static Function<Login.Aws, JsonObject> withDefaultCredentials(InstantSource clock) {
+  public static Function<Login.Aws, JsonObject> defaultSigner(InstantSource clock) {
     return login ->
-        body(
+        signedBody(
             login,
             DefaultCredentialsProvider.builder().build().resolveCredentials(),
             clock.instant());
   }
 
   /** Returns the body for {@code auth/<mount>/login}. Keep it secret: it is enough to log in. */
-  static JsonObject body(Login.Aws login, AwsCredentialsIdentity credentials, Instant now) {
+  static JsonObject signedBody(Login.Aws login, AwsCredentialsIdentity credentials, Instant now) {
     SdkHttpRequest request = sign(login, credentials, now);
     return Json.of(
         "role", login.role(),
@@ -58,14 +58,17 @@ public final class AwsIamLoginRequest {
    * STS returns all signed headers, and Vault repeats them in its error.
    */
   static Secret[] secretsIn(JsonObject body) {
-    String encoded = body.get("iam_request_headers").getAsString();
-    String decoded = new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
-    JsonObject headers = Json.parseObject(decoded).orElseThrow();
-    Stream<String> values =
+    String encodedHeaders = body.get("iam_request_headers").getAsString();
+    String headersJson =
+        new String(Base64.getDecoder().decode(encodedHeaders), StandardCharsets.UTF_8);
+    JsonObject headers = Json.parseObject(headersJson).orElseThrow();
+    Stream<String> secretValues =
         Stream.of("Authorization", "X-Amz-Security-Token")
             .flatMap(name -> Json.texts(headers, name).stream())
             .flatMap(value -> Stream.of(value, value.replaceFirst(".*Signature=", "")));
-    return Stream.concat(Stream.of(encoded), values).map(Secret::new).toArray(Secret[]::new);
+    return Stream.concat(Stream.of(encodedHeaders), secretValues)
+        .map(Secret::new)
+        .toArray(Secret[]::new);
   }
 
   /**

@@ -27,9 +27,9 @@ import vaultsnapshot.core.vault.http.VaultResponse;
  */
 public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> awsSigner) {
   /** Matches a Vault or OpenBao token, including one that ends with the ID of a namespace. */
-  private static final Pattern TOKEN = Pattern.compile("(hvs|s)\\.[A-Za-z0-9_.-]{20,}");
+  private static final Pattern TOKEN_PATTERN = Pattern.compile("(hvs|s)\\.[A-Za-z0-9_.-]{20,}");
 
-  private static final String LOCKOUT =
+  private static final String LOCKOUT_ADVICE =
       "First, run 'vault read sys/locked-users' to see whether failed logins (five by default) have locked out the role or user. If so, wait for the lockout to end (15 minutes by default), or end it now with 'vault write -f sys/locked-users/MOUNT_ACCESSOR/unlock/ALIAS_IDENTIFIER'.";
 
   /**
@@ -39,11 +39,11 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
    * @throws VaultException if Vault refused the login
    */
   public VaultToken logIn(URI address, Login login) throws VaultException, InterruptedException {
-    if (login instanceof Login.Token given) {
-      requireUnwrapped(address, given.token());
-      return VaultToken.given(given.token());
+    if (login instanceof Login.Token tokenLogin) {
+      requireUnwrapped(address, tokenLogin.token());
+      return VaultToken.given(tokenLogin.token());
     }
-    Attempt attempt = attempt(login);
+    Attempt attempt = prepareAttempt(login);
     VaultResponse response;
     try {
       response = sender.send(address, attempt.request());
@@ -51,23 +51,23 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
       throw login instanceof Login.Aws ? StsFailure.explainTimeout(failure) : failure;
     }
     if (response.status() != 200) {
-      Optional<VaultException> ofSts =
+      Optional<VaultException> stsError =
           login instanceof Login.Aws aws
               ? StsFailure.explain(response, regionAdvice(aws))
               : Optional.empty();
-      if (ofSts.isPresent()) {
-        throw ofSts.get();
+      if (stsError.isPresent()) {
+        throw stsError.get();
       }
-      Optional<String> ofCertificate =
+      Optional<String> certificateProblem =
           login instanceof Login.Cert && response.body().contains("certificate")
               ? findCertificateProblem(response.address())
               : Optional.empty();
-      if (ofCertificate.isPresent()) {
-        throw response.toException(ofCertificate.get());
+      if (certificateProblem.isPresent()) {
+        throw response.toException(certificateProblem.get());
       }
-      boolean refused = response.status() < 500 && response.status() != 429;
-      throw refused
-          ? response.toException(advice(login, attempt, response))
+      boolean isRefused = response.status() < 500 && response.status() != 429;
+      throw isRefused
+          ? response.toException(refusalAdvice(login, attempt, response))
           : response.toException();
     }
     JsonObject auth =
@@ -81,23 +81,23 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
           "%sVault requires a second factor (MFA). Disable MFA for this role or user, or use another auth method"
               .formatted(VaultOperation.LOGIN.errorPrefix(response.address())));
     }
-    return new VaultToken(new Secret(token), kind(auth));
+    return new VaultToken(new Secret(token), tokenKind(auth));
   }
 
   private Optional<String> findCertificateProblem(URI address) {
     return sender.transport().hasAskedForCertificate(address)
-        ? CertificateProblems.ofClient(sender.settings())
+        ? CertificateProblems.describeClientProblem(sender.settings())
         : Optional.of(
             "The server didn't ask for a client certificate, so none was sent. "
                 + ConnectionHelp.SEE_TROUBLESHOOTING);
   }
 
-  private static String advice(Login login, Attempt attempt, VaultResponse response) {
-    if (login instanceof Login.Aws aws && !aws.blankCredentials().isEmpty()) {
+  private static String refusalAdvice(Login login, Attempt attempt, VaultResponse response) {
+    if (login instanceof Login.Aws aws && !aws.blankCredentialKeys().isEmpty()) {
       return "The Secrets Manager secret has no value for %s, so the function tried the aws auth method. Store the credentials, or set 'method' to aws if you use that method"
-          .formatted(String.join(", ", aws.blankCredentials()));
+          .formatted(String.join(", ", aws.blankCredentialKeys()));
     }
-    String check =
+    String whatToCheck =
         attempt.whatToCheck()
             + ". If the auth method is mounted at a custom path, set 'mount' to that path in the Secrets Manager secret";
     boolean canBeLocked =
@@ -107,11 +107,11 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
     // Suggest a lockout as only one possible cause of a 403. Vault reports a lockout as a bare
     // "permission denied", which it also returns for an unknown mount.
     return canBeLocked && response.status() == 403
-        ? LOCKOUT + " If there is no lockout, check " + check
-        : "Check " + check;
+        ? LOCKOUT_ADVICE + " If there is no lockout, check " + whatToCheck
+        : "Check " + whatToCheck;
   }
 
-  private static VaultToken.Kind kind(JsonObject auth) {
+  private static VaultToken.Kind tokenKind(JsonObject auth) {
     if (Json.text(auth, "token_type").orElse("").equals("batch")) {
       return VaultToken.Kind.BATCH;
     }
@@ -144,36 +144,36 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
    */
   private record Attempt(VaultRequest request, String whatToCheck) {}
 
-  private Attempt attempt(Login login) throws VaultException {
+  private Attempt prepareAttempt(Login login) throws VaultException {
     return switch (login) {
       case Login.Token _ ->
           throw new IllegalArgumentException(
               "Internal error: vault-snapshot tried to log in to Vault although it already has a token");
       case Login.AppRole(String mount, String roleId, Optional<Secret> secretId) ->
           new Attempt(
-              request(mount, "")
+              loginRequest(mount, "")
                   .withBody(
                       Json.of("role_id", roleId, "secret_id", secretId.map(Secret::value)),
                       secretId.stream().toArray(Secret[]::new)),
-              secretId.filter(id -> TOKEN.matcher(id.value()).matches()).isPresent()
+              secretId.filter(id -> TOKEN_PATTERN.matcher(id.value()).matches()).isPresent()
                   ? "secret_id in the Secrets Manager secret. Its value looks like a wrapping token. Run 'vault unwrap TOKEN', and store the secret_id that it returns"
                   : "role_id and secret_id in the Secrets Manager secret. The secret_id may be revoked, used up, expired, or bound to other IP addresses. To store a new one, follow \"Rotate the credentials\" in docs/setup/login.md");
       case Login.Userpass(String mount, String user, Secret password) ->
-          password(mount, user, password);
+          passwordAttempt(mount, user, password);
       case Login.Ldap(String mount, String user, Secret password) ->
-          password(mount, user, password);
+          passwordAttempt(mount, user, password);
       case Login.Cert cert ->
           new Attempt(
-              request(cert.mount(), "").withBody(Json.of("name", cert.role())),
+              loginRequest(cert.mount(), "").withBody(Json.of("name", cert.role())),
               "that the auth method trusts client_cert, and that no load balancer terminates TLS in front of Vault");
       case Login.Jwt(String mount, Optional<String> role, Secret jwt) ->
           new Attempt(
-              request(mount, "").withBody(Json.of("role", role, "jwt", jwt.value()), jwt),
+              loginRequest(mount, "").withBody(Json.of("role", role, "jwt", jwt.value()), jwt),
               "that the JWT hasn't expired, and that its audience and subject match the Vault role");
       case Login.Aws aws -> {
         JsonObject body = awsSigner.apply(aws);
         yield new Attempt(
-            request(aws.mount(), "").withBody(body, AwsIamLoginRequest.secretsIn(body)),
+            loginRequest(aws.mount(), "").withBody(body, AwsIamLoginRequest.secretsIn(body)),
             "that the Vault role's bound_iam_principal_arn contains the function's IAM role, and that server_id in the Secrets Manager secret matches the auth mount's iam_server_id_header_value. Terraform may also have created this cluster's role in another cluster, if several instances of the module share one Vault provider. Give each instance its own provider (docs/setup/terraform.md). "
                 + regionAdvice(aws));
       }
@@ -190,13 +190,14 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
             "If Vault uses a regional STS endpoint, set sts_region in the Secrets Manager secret to that endpoint's Region");
   }
 
-  private Attempt password(String mount, String user, Secret password) throws VaultException {
+  private Attempt passwordAttempt(String mount, String user, Secret password)
+      throws VaultException {
     return new Attempt(
-        request(mount, user).withBody(Json.of("password", password.value()), password),
+        loginRequest(mount, user).withBody(Json.of("password", password.value()), password),
         "username and password in the Secrets Manager secret. After five wrong passwords Vault locks the user for some time");
   }
 
-  private VaultRequest request(String mount, String user) throws VaultException {
+  private VaultRequest loginRequest(String mount, String user) throws VaultException {
     for (String part : (mount + "/" + user).split("/", -1)) {
       if (List.of(".", "..").contains(part)) {
         throw new VaultException(

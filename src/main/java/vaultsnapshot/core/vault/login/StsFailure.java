@@ -16,14 +16,14 @@ import vaultsnapshot.core.vault.http.VaultResponse;
  * role doesn't allow.
  */
 final class StsFailure {
-  private static final Pattern RELAYED =
+  private static final Pattern STS_ERROR_PATTERN =
       Pattern.compile(
           "received error code (\\d{3}) from STS(?:.*?<Code>(\\w+)</Code>)?", Pattern.DOTALL);
 
-  private static final Set<String> THROTTLED =
+  private static final Set<String> THROTTLING_CODES =
       Set.of("Throttling", "ThrottlingException", "RequestLimitExceeded");
 
-  private static final String NO_ROUTE =
+  private static final String STS_UNREACHABLE_ADVICE =
       "Vault probably can't reach AWS STS to verify the login. Allow outbound HTTPS from every Vault node to STS. See docs/setup/login.md";
 
   private StsFailure() {}
@@ -38,7 +38,9 @@ final class StsFailure {
             && (cause instanceof SocketTimeoutException || cause instanceof BoundedCall.TimedOut)
         ? VaultException.connectionFailed(
             "%s. %s. If Vault can reach STS, check whether one of its audit devices is blocked"
-                .formatted(failure.messageWithoutAdvice().orElse(failure.getMessage()), NO_ROUTE),
+                .formatted(
+                    failure.messageWithoutAdvice().orElse(failure.getMessage()),
+                    STS_UNREACHABLE_ADVICE),
             failure)
         : failure;
   }
@@ -50,30 +52,32 @@ final class StsFailure {
    */
   static Optional<VaultException> explain(VaultResponse response, String regionAdvice) {
     if (response.status() == 504) {
-      return Optional.of(response.toException(NO_ROUTE));
+      return Optional.of(response.toException(STS_UNREACHABLE_ADVICE));
     }
     String errors = String.join("; ", Json.texts(response.json().orElse(Json.of()), "errors"));
     // Vault retries STS's 429 and 5xx responses, and then reports them like a failed connection.
     if (errors.contains("error making request")) {
       return Optional.of(
-          retryable(
+          retryableError(
               response,
               "Vault couldn't reach AWS STS to verify the login, or STS was unavailable. If this persists, allow outbound HTTPS from every Vault node to STS, and check the auth mount's sts_endpoint. See docs/setup/login.md"));
     }
-    Matcher relayed = RELAYED.matcher(errors);
-    if (!relayed.find()) {
+    Matcher stsError = STS_ERROR_PATTERN.matcher(errors);
+    if (!stsError.find()) {
       return Optional.empty();
     }
-    int status = Integer.parseInt(relayed.group(1));
-    String code = Optional.ofNullable(relayed.group(2)).orElse("");
-    if (status >= 500 || status == 429 || THROTTLED.contains(code)) {
+    int status = Integer.parseInt(stsError.group(1));
+    String code = Optional.ofNullable(stsError.group(2)).orElse("");
+    if (status >= 500 || status == 429 || THROTTLING_CODES.contains(code)) {
       return Optional.of(
-          retryable(response, "AWS STS is throttling requests or is unavailable. Try again later"));
+          retryableError(
+              response, "AWS STS is throttling requests or is unavailable. Try again later"));
     }
     return Optional.of(
         switch (code) {
           case "ExpiredToken", "RequestExpired" ->
-              retryable(response, "The signed login expired before AWS STS received it. Try again");
+              retryableError(
+                  response, "The signed login expired before AWS STS received it. Try again");
           case "SignatureDoesNotMatch", "InvalidClientTokenId" ->
               response.toException("AWS STS rejected the function's signature. " + regionAdvice);
           default ->
@@ -86,7 +90,7 @@ final class StsFailure {
    * Returns a failure that callers may retry. Unlike a password login, an {@code aws} login can be
    * repeated without locking anybody out.
    */
-  private static VaultException retryable(VaultResponse response, String hint) {
+  private static VaultException retryableError(VaultResponse response, String hint) {
     return VaultException.retryable(response.toException(hint).getMessage());
   }
 }

@@ -17,7 +17,7 @@ import vaultsnapshot.core.vault.http.VaultErrorHints;
  * @param remainingUses the number of remaining uses; 0 is unlimited
  * @param ttl the token's remaining lifetime; zero if it never expires, which is only possible for
  *     root tokens
- * @param periodic whether renewals can keep the token valid forever
+ * @param isPeriodic whether renewals can keep the token valid forever
  * @param renewingRole the token role whose period, if it has one, keeps the token valid. The lookup
  *     omits a role's period
  * @param namespace the path of the token's namespace, without a trailing slash
@@ -28,7 +28,7 @@ import vaultsnapshot.core.vault.http.VaultErrorHints;
 public record TokenStatus(
     long remainingUses,
     Duration ttl,
-    boolean periodic,
+    boolean isPeriodic,
     Optional<String> renewingRole,
     boolean isBatch,
     boolean isOrphan,
@@ -41,25 +41,25 @@ public record TokenStatus(
     List<String> policies,
     List<String> identityPolicies) {
   /** The placeholder for a token that isn't allowed to look itself up. */
-  public static final TokenStatus UNKNOWN = read(Json.of());
+  public static final TokenStatus UNKNOWN = fromJson(Json.of());
 
-  private static final String ADVICE =
+  private static final String PERIODIC_TOKEN_ADVICE =
       "Store a periodic orphan token there instead. You can create one with: "
           + VaultErrorHints.CREATE_TOKEN_COMMAND;
 
-  public static TokenStatus read(JsonObject data) {
+  public static TokenStatus fromJson(JsonObject data) {
     return new TokenStatus(
-        number(data, "num_uses"),
-        Duration.ofSeconds(number(data, "ttl")),
-        number(data, "period") > 0 && number(data, "explicit_max_ttl") == 0,
+        numberOrZero(data, "num_uses"),
+        Duration.ofSeconds(numberOrZero(data, "ttl")),
+        numberOrZero(data, "period") > 0 && numberOrZero(data, "explicit_max_ttl") == 0,
         Json.printableText(data, "role")
             .filter(role ->
                 !role.isEmpty()
                     && Json.flag(data, "renewable").orElse(false)
-                    && number(data, "explicit_max_ttl") == 0),
+                    && numberOrZero(data, "explicit_max_ttl") == 0),
         Json.text(data, "type").orElse("").equals("batch"),
         Json.flag(data, "orphan").orElse(false),
-        Instant.ofEpochSecond(number(data, "creation_time")),
+        Instant.ofEpochSecond(numberOrZero(data, "creation_time")),
         Json.text(data, "accessor"),
         Json.printableText(data, "display_name"),
         Json.text(data, "namespace_path").orElse("").replaceFirst("/$", ""),
@@ -78,12 +78,12 @@ public record TokenStatus(
   }
 
   public Set<String> allPolicies() {
-    Set<String> all = new TreeSet<>(policies);
-    all.addAll(identityPolicies);
-    return all;
+    Set<String> allPolicies = new TreeSet<>(policies);
+    allPolicies.addAll(identityPolicies);
+    return allPolicies;
   }
 
-  private static long number(JsonObject data, String name) {
+  private static long numberOrZero(JsonObject data, String name) {
     return Json.wholeNumber(data, name).orElse(0L);
   }
 
@@ -96,17 +96,17 @@ public record TokenStatus(
    * Returns why backups that reuse this token will eventually stop, and what to do about it.
    * Returns empty if the token can stay valid indefinitely.
    */
-  public Optional<String> problem() {
+  public Optional<String> reuseProblem() {
     if (hasUseLimit()) {
       return Optional.of(
           "The Vault token in the Secrets Manager secret has a limited number of uses left. Backups will stop when it reaches that limit. "
-              + ADVICE);
+              + PERIODIC_TOKEN_ADVICE);
     }
-    boolean mayExpire = expires() && !periodic;
+    boolean mayExpire = expires() && !isPeriodic;
     if (mayExpire && renewingRole.isEmpty()) {
       return Optional.of(
           "The Vault token in the Secrets Manager secret will expire, which will stop backups. "
-              + ADVICE);
+              + PERIODIC_TOKEN_ADVICE);
     }
     if (mayExpire && isOrphan) {
       return renewingRole.map(role ->
@@ -117,6 +117,6 @@ public record TokenStatus(
         ? Optional.empty()
         : Optional.of(
             "The Vault token in the Secrets Manager secret has a parent, usually the login of whoever created it. When the parent expires or is revoked, Vault revokes this token too, which will stop backups. "
-                + ADVICE);
+                + PERIODIC_TOKEN_ADVICE);
   }
 }

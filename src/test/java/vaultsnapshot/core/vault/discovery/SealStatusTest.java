@@ -48,6 +48,6 @@ final class SealStatusTest {
   }
 
   private static Optional<SealStatus> sealStatus(String json) {
-    return SealStatus.read(Json.parseObject(json).orElseThrow());
+    return SealStatus.parse(Json.parseObject(json).orElseThrow());
   }
 }

@@ -20,30 +20,30 @@ final class TrustedHostsTest {
   @Test
   void configuredHostIsTrustedOnAllPorts() {
     TrustedHosts hosts = new TrustedHosts(settings(List.of()));
-    assertThat(hosts.contains(CONFIGURED)).isTrue();
-    assertThat(hosts.contains(URI.create("https://vault.example.com:8201"))).isTrue();
-    assertThat(hosts.contains(OTHER)).isFalse();
+    assertThat(hosts.isTrusted(CONFIGURED)).isTrue();
+    assertThat(hosts.isTrusted(URI.create("https://vault.example.com:8201"))).isTrue();
+    assertThat(hosts.isTrusted(OTHER)).isFalse();
   }
 
   @Test
   void allowedHostIsTrusted() {
     TrustedHosts hosts =
         new TrustedHosts(TestVaultClient.withAllowedHost("*.example.com", settings(List.of())));
-    assertThat(hosts.contains(OTHER)).isTrue();
-    assertThat(hosts.contains(URI.create("https://example.org:8200"))).isFalse();
+    assertThat(hosts.isTrusted(OTHER)).isTrue();
+    assertThat(hosts.isTrusted(URI.create("https://example.org:8200"))).isFalse();
   }
 
   @Test
   void privateCaMakesAllHostsTrusted() {
     TrustedHosts hosts = new TrustedHosts(settings(List.of(SharedCertificates.CA.certificate())));
-    assertThat(hosts.contains(OTHER)).isTrue();
+    assertThat(hosts.isTrusted(OTHER)).isTrue();
   }
 
   @Test
   void publicCaMakesNoOtherHostTrusted() {
     TrustedHosts hosts = new TrustedHosts(TestVaultClient.withPublicCa(CONFIGURED));
-    assertThat(hosts.contains(CONFIGURED)).isTrue();
-    assertThat(hosts.contains(OTHER)).isFalse();
+    assertThat(hosts.isTrusted(CONFIGURED)).isTrue();
+    assertThat(hosts.isTrusted(OTHER)).isFalse();
   }
 
   /** It can belong to a public CA, whose root the JVM may not know yet. */
@@ -52,17 +52,17 @@ final class TrustedHostsTest {
     HeldCertificate root = new HeldCertificate.Builder().certificateAuthority(1).build();
     X509Certificate intermediate =
         new HeldCertificate.Builder().certificateAuthority(0).signedBy(root).build().certificate();
-    assertThat(new TrustedHosts(settings(List.of(intermediate))).contains(OTHER)).isFalse();
+    assertThat(new TrustedHosts(settings(List.of(intermediate))).isTrusted(OTHER)).isFalse();
     assertThat(
-            new TrustedHosts(settings(List.of(intermediate, root.certificate()))).contains(OTHER))
+            new TrustedHosts(settings(List.of(intermediate, root.certificate()))).isTrusted(OTHER))
         .isTrue();
   }
 
   @Test
   void httpIsTrustedOnlyOnLoopback() {
     TrustedHosts hosts = new TrustedHosts(settings(List.of(SharedCertificates.CA.certificate())));
-    assertThat(hosts.contains(URI.create("http://other.example.com:8200"))).isFalse();
-    assertThat(hosts.contains(URI.create("http://127.0.0.1:8200"))).isTrue();
+    assertThat(hosts.isTrusted(URI.create("http://other.example.com:8200"))).isFalse();
+    assertThat(hosts.isTrusted(URI.create("http://127.0.0.1:8200"))).isTrue();
   }
 
   @ParameterizedTest
@@ -78,7 +78,7 @@ final class TrustedHostsTest {
         new TrustedHosts(
             TestVaultClient.settings(URI.create("https://tools.example.com:443/vault")));
     assertThat(hosts.addressesFor(reported)).containsExactly(located);
-    assertThat(hosts.contains(reported)).isEqualTo(isTrustedAsReported);
+    assertThat(hosts.isTrusted(reported)).isEqualTo(isTrustedAsReported);
   }
 
   private static VaultSettings settings(List<X509Certificate> cas) {

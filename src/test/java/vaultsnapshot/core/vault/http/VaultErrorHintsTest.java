@@ -28,7 +28,7 @@ final class VaultErrorHintsTest {
         "HEALTH|504|no|network.md"
       })
   void errorGetsHint(VaultOperation operation, int status, String errors, String hint) {
-    assertThat(VaultErrorHints.of(operation, status, errors)).contains(hint);
+    assertThat(VaultErrorHints.adviceFor(operation, status, errors)).contains(hint);
   }
 
   @ParameterizedTest

@@ -191,7 +191,7 @@ final class AwsIamLoginIT {
         VaultClient vault =
             new VaultClient(
                 TestVaultClient.settings(List.of(cluster.ca().certificate()), cluster.addresses()),
-                aws -> AwsIamLoginRequest.body(aws, credentials, Instant.now()),
+                aws -> AwsIamLoginRequest.signedBody(aws, credentials, Instant.now()),
                 deadline())) {
       configure("http://127.0.0.1:" + silent.getLocalPort(), "us-east-1", "");
       ActiveNode node = vault.findActiveNode();
@@ -211,7 +211,7 @@ final class AwsIamLoginIT {
     try (VaultClient vault =
         new VaultClient(
             TestVaultClient.settings(List.of(cluster.ca().certificate()), cluster.addresses()),
-            aws -> AwsIamLoginRequest.body(aws, credentials, Instant.now()),
+            aws -> AwsIamLoginRequest.signedBody(aws, credentials, Instant.now()),
             deadline())) {
       VaultSession session = vault.login(vault.findActiveNode(), login);
       List<String> capabilities = session.readCapabilities("sys/storage/raft/snapshot");

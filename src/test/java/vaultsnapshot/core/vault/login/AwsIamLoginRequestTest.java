@@ -28,7 +28,7 @@ final class AwsIamLoginRequestTest {
 
   @Test
   void requestIsGetCallerIdentityAtGlobalEndpoint() {
-    JsonObject body = AwsIamLoginRequest.body(PLAIN, ROLE, NOW);
+    JsonObject body = AwsIamLoginRequest.signedBody(PLAIN, ROLE, NOW);
     assertThat(body.keySet())
         .containsExactlyInAnyOrder(
             "iam_http_request_method",
@@ -47,7 +47,7 @@ final class AwsIamLoginRequestTest {
 
   @Test
   void loginSetsRoleAndRegionalEndpoint() {
-    JsonObject body = AwsIamLoginRequest.body(REGIONAL, ROLE, NOW);
+    JsonObject body = AwsIamLoginRequest.signedBody(REGIONAL, ROLE, NOW);
     assertThat(body.get("role").getAsString()).isEqualTo("backup");
     assertThat(decoded(body, "iam_request_url")).isEqualTo("https://sts.eu-west-1.amazonaws.com/");
     assertThat(header(body, "Host")).isEqualTo("sts.eu-west-1.amazonaws.com");
@@ -63,13 +63,13 @@ final class AwsIamLoginRequestTest {
   })
   void hostIsInTheRegionsPartition(String region, String domain) {
     Login.Aws login = new Login.Aws("aws", Optional.empty(), Optional.empty(), Optional.of(region));
-    assertThat(header(AwsIamLoginRequest.body(login, ROLE, NOW), "Host"))
+    assertThat(header(AwsIamLoginRequest.signedBody(login, ROLE, NOW), "Host"))
         .isEqualTo("sts." + region + "." + domain);
   }
 
   @Test
   void signatureAndSessionTokenAreSecrets() {
-    JsonObject body = AwsIamLoginRequest.body(PLAIN, ROLE, NOW);
+    JsonObject body = AwsIamLoginRequest.signedBody(PLAIN, ROLE, NOW);
     String authorization = header(body, "Authorization");
     assertThat(AwsIamLoginRequest.secretsIn(body))
         .extracting(Secret::value)
@@ -82,7 +82,7 @@ final class AwsIamLoginRequestTest {
 
   @Test
   void allHeadersAreSignedAndAcceptedByVault() {
-    JsonObject body = AwsIamLoginRequest.body(REGIONAL, ROLE, NOW);
+    JsonObject body = AwsIamLoginRequest.signedBody(REGIONAL, ROLE, NOW);
     assertThat(headers(body).keySet())
         .containsExactlyInAnyOrder(
             "Host",
@@ -107,14 +107,14 @@ final class AwsIamLoginRequestTest {
   @Test
   void userCredentialsSendNoSessionToken() {
     AwsCredentialsIdentity user = AwsCredentialsIdentity.create("AKIAEXAMPLE", SECRET_KEY);
-    assertThat(headers(AwsIamLoginRequest.body(PLAIN, user, NOW)).keySet())
+    assertThat(headers(AwsIamLoginRequest.signedBody(PLAIN, user, NOW)).keySet())
         .doesNotContain("X-Amz-Security-Token");
   }
 
   @Test
   void signatureMatchesStsComputation() {
     for (Login.Aws login : new Login.Aws[] {PLAIN, REGIONAL}) {
-      JsonObject body = AwsIamLoginRequest.body(login, ROLE, NOW);
+      JsonObject body = AwsIamLoginRequest.signedBody(login, ROLE, NOW);
       assertThat(new AwsLoginBody(body).recomputed(SECRET_KEY))
           .isEqualTo(new AwsLoginBody(body).signature());
     }

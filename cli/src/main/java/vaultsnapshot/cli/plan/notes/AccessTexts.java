@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * recover}, {@code undo} and {@code restore} all use these texts.
  */
 public final class AccessTexts {
-  private static final int MAX_SECRET_IDS = 3;
+  private static final int MAX_LISTED_SECRET_IDS = 3;
 
   private AccessTexts() {}
 
@@ -31,62 +31,70 @@ public final class AccessTexts {
    *
    * @param listsAll whether to list every secret ID instead of only the first few
    */
-  public static List<String> describe(FullPath path, AccessChange access, boolean listsAll) {
-    return describe(path, access, listsAll, OutputMode.COMPLETE);
+  public static List<String> describe(FullPath path, AccessChange accessChange, boolean listsAll) {
+    return describe(path, accessChange, listsAll, OutputMode.COMPLETE);
   }
 
   public static List<String> describe(
-      FullPath path, AccessChange access, boolean listsAll, OutputMode outputMode) {
+      FullPath path, AccessChange accessChange, boolean listsAll, OutputMode outputMode) {
     List<String> lines = new ArrayList<>();
-    access
+    accessChange
         .attachments()
         .map(attachments -> describe(attachments, outputMode))
         .ifPresent(lines::add);
     List<String> secretIds =
-        access.secretIds().stream().map(secretId -> describe(secretId, path)).toList();
-    lines.addAll(listsAll ? secretIds : new ListLimit(MAX_SECRET_IDS).shorten(secretIds));
+        accessChange.secretIds().stream().map(secretId -> describe(secretId, path)).toList();
+    lines.addAll(listsAll ? secretIds : new ListLimit(MAX_LISTED_SECRET_IDS).shorten(secretIds));
     return lines;
   }
 
   private static String describe(AccessChange.Attachments attachments, OutputMode outputMode) {
-    String known =
+    String countsText =
         attachments.counts().entrySet().stream()
-            .map(kind -> Amounts.count(kind.getValue(), Printable.escapeLine(kind.getKey())))
+            .map(kindCount ->
+                Amounts.count(kindCount.getValue(), Printable.escapeLine(kindCount.getKey())))
             .collect(Collectors.joining(", "));
     if (attachments.gap().isEmpty()) {
       return "currently attached to "
-          + (known.isEmpty() ? "no role, user, entity or group" : known);
+          + (countsText.isEmpty() ? "no role, user, entity or group" : countsText);
     }
-    String partial =
-        known.isEmpty() ? "attachments unknown" : "currently attached to at least " + known;
-    boolean explains = outputMode.prints(TextKind.EXPLANATION);
+    String lowerBoundText =
+        countsText.isEmpty()
+            ? "attachments unknown"
+            : "currently attached to at least " + countsText;
+    boolean showsExplanations = outputMode.printsOnScreen(TextKind.EXPLANATION);
     return switch (attachments.gap().get()) {
       case DEFAULT_POLICY -> "attached to nearly every token";
       case PERMISSION_DENIED ->
-          partial
-              + (explains ? " (your token can't read all roles, users, entities and groups)" : "");
+          lowerBoundText
+              + (showsExplanations
+                  ? " (your token can't read all roles, users, entities and groups)"
+                  : "");
       case NEEDS_SNAPSHOT ->
-          partial
-              + (explains ? " (there may be more; add --exact --dry-run to count them all)" : "");
+          lowerBoundText
+              + (showsExplanations
+                  ? " (there may be more; add --exact --dry-run to count them all)"
+                  : "");
     };
   }
 
-  private static String describe(SecretId secretId, FullPath row) {
+  private static String describe(SecretId secretId, FullPath itemPath) {
     return "secret ID%s becomes valid again: accessor %s, created at %s%s"
         .formatted(
-            secretId.role().equals(row.text()) ? "" : " of " + SafeText.word(secretId.role()),
-            SafeText.word(secretId.accessor()),
+            secretId.role().equals(itemPath.text()) ? "" : " of " + SafeText.quote(secretId.role()),
+            SafeText.quote(secretId.accessor()),
             Printable.escapeLine(secretId.createdAt()),
             secretId.metadata().isEmpty()
                 ? ""
-                : ", metadata " + SafeText.word(secretId.metadata()));
+                : ", metadata " + SafeText.quote(secretId.metadata()));
   }
 
   /**
    * Returns advice on how to destroy the AppRole secret IDs that the changes made valid again, or
    * nothing if there are none.
    */
-  public static Optional<String> destroyAdvice(Collection<AccessChange> changes, String namespace) {
+  public static Optional<String> destroySecretIdsAdvice(
+      Collection<AccessChange> changes, String namespace) {
     List<String> roles =
         changes.stream()
             .flatMap(change -> change.secretIds().stream())
@@ -103,6 +111,6 @@ public final class AccessTexts {
         "%s became valid again. To destroy an unwanted secret ID, take its accessor from the plan and run:\n  vault write %s secret_id_accessor=ACCESSOR"
             .formatted(
                 Amounts.count(roles.size(), "secret ID"),
-                SafeText.word(role + "/secret-id-accessor/destroy")));
+                SafeText.quote(role + "/secret-id-accessor/destroy")));
   }
 }

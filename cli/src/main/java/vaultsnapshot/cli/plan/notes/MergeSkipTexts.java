@@ -19,18 +19,18 @@ import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 
 /** The wording for why a change isn't reverted, and for how to resolve a conflict. */
 public final class MergeSkipTexts {
-  private static final String ANYWAY = "To revert it anyway, ";
+  private static final String REVERT_ANYWAY_PREFIX = "To revert it anyway, ";
 
   private MergeSkipTexts() {}
 
-  static String of(MergeSkipReason code, NoteRenderer renderer) {
+  static String message(MergeSkipReason code, NoteRenderer renderer) {
     return switch (code) {
       case EDITED_LATER ->
           "edited again after the period being undone, so it keeps its current "
-              + renderer.fields();
+              + renderer.quotedFieldNames();
       case EDITED_BESIDE ->
           "the later edit changed %s, and combining that edit with the old settings could be unsafe"
-              .formatted(renderer.fields());
+              .formatted(renderer.quotedFieldNames());
       case DELETED_LATER -> "someone deleted it after the period being undone";
       case CREATED_AGAIN -> "a new item with this name was created after the period being undone";
       case SUCCESSOR_EDITED ->
@@ -52,7 +52,7 @@ public final class MergeSkipTexts {
           "keeps its current policies and settings, because its revived secret IDs could gain access";
       case BOUND_TO_SETTINGS ->
           "its policies aren't reverted, because a change to %s stays in place; together with that change, the old policies could grant unintended access"
-              .formatted(renderer.fields());
+              .formatted(renderer.quotedFieldNames());
       case LIFTS_REVOCATION -> "reverting this CRL would let revoked certificates log in again";
       case DESTROYED_LATER ->
           "someone destroyed version %s after the period being undone, and reverting would bring that destroyed value back"
@@ -70,14 +70,14 @@ public final class MergeSkipTexts {
                   renderer.referencedPath().equals(renderer.item())
                       ? "it"
                       : renderer.quotedReferencedPath(),
-                  renderer.lastPath());
+                  renderer.quotedLastPath());
       case CYCLE ->
           "not added back to %s: that would create a membership cycle"
               .formatted(renderer.quotedPaths());
       case LINK_TO_NAMESAKE ->
           "the group membership isn't recovered, because %s was deleted and replaced by a different %s with the same name"
               .formatted(
-                  renderer.suggestions().path(renderer.referencedPath()),
+                  renderer.suggestions().quotedPath(renderer.referencedPath()),
                   isEntity(renderer.referencedPath()) ? "entity" : "group");
       case UNKNOWN_RECORD ->
           "the CLI doesn't know what this kind of storage entry is for, so it can't tell whether reverting it is safe";
@@ -88,7 +88,7 @@ public final class MergeSkipTexts {
       case NAMESPACE_CHANGED -> "Namespace settings must be reverted manually.";
       case NAMESPACE_LOCKED ->
           "The namespace is locked. Unlock it, then retry:\n  bao namespace unlock "
-              + SafeText.word(renderer.referencedPath().text().replaceFirst("/$", ""));
+              + SafeText.quote(renderer.referencedPath().text().replaceFirst("/$", ""));
       case DAMAGED_IN_SNAPSHOT ->
           "This path can't be compared, because a snapshot has a damaged record there. Recover it from an older snapshot.";
       case DAMAGED_IN_CLUSTER ->
@@ -109,7 +109,7 @@ public final class MergeSkipTexts {
       case KEPT_CREDENTIALS ->
           renderer.note().keepsCredentials()
               ? "keeps its current %s. Only if the current credentials are wrong, %s"
-                  .formatted(renderer.unquotedValues(), withOldCredentials(renderer))
+                  .formatted(renderer.unquotedValues(), oldCredentialsAdvice(renderer))
               : "was rotated, and keeps its new key versions so that recent data stays readable";
       case METADATA_EDITED_AFTER_RUN ->
           "its metadata was edited after the run, so it keeps its current "
@@ -119,7 +119,7 @@ public final class MergeSkipTexts {
               + renderer.recoverAdvice(Flag.OVERWRITE, Flag.OLD_CREDENTIALS);
       case KEPT_SIGNING_KEYS ->
           "keeps its current signing keys, because the old ones may have leaked. To trust the old keys again, "
-              + withOldCredentials(renderer);
+              + oldCredentialsAdvice(renderer);
       case KEPT_IN_DENYING_GROUP ->
           "stays in %s, and keeps the access that this grants, because leaving would lift a deny rule"
               .formatted(renderer.quotedPaths());
@@ -135,10 +135,10 @@ public final class MergeSkipTexts {
           "not recovered, because it expired as scheduled (for example, through delete_version_after)";
       case DESTROYED_VERSIONS ->
           "its history isn't recovered (destroyed: version %s). To read an old version from the snapshot, %s"
-              .formatted(renderer.quotedValues(), readVersion(renderer));
+              .formatted(renderer.quotedValues(), readVersionAdvice(renderer));
       case REMOVED_VERSIONS ->
           "lowering max_versions removed older versions (%s). To read one from the snapshot, %s"
-              .formatted(renderer.quotedValues(), readVersion(renderer));
+              .formatted(renderer.quotedValues(), readVersionAdvice(renderer));
     };
   }
 
@@ -146,14 +146,14 @@ public final class MergeSkipTexts {
    * Returns advice for each conflict among the reasons why one path is skipped: how to revert the
    * item anyway, and how to exclude it.
    */
-  public static List<String> remedies(List<NoteRenderer> reasons) {
-    return remedies(reasons, OutputMode.COMPLETE);
+  public static List<String> remedies(List<NoteRenderer> reasonRenderers) {
+    return remedies(reasonRenderers, OutputMode.COMPLETE);
   }
 
-  public static List<String> remedies(List<NoteRenderer> reasons, OutputMode outputMode) {
-    Set<String> reverts = new LinkedHashSet<>();
-    Set<String> accepts = new LinkedHashSet<>();
-    for (NoteRenderer renderer : reasons) {
+  public static List<String> remedies(List<NoteRenderer> reasonRenderers, OutputMode outputMode) {
+    Set<String> revertRemedies = new LinkedHashSet<>();
+    Set<String> excludeRemedies = new LinkedHashSet<>();
+    for (NoteRenderer renderer : reasonRenderers) {
       if (renderer.note().code() instanceof MergeSkipReason reason
           && reason.kind() == MergeSkipReason.Kind.CONFLICT) {
         FullPath path =
@@ -166,57 +166,59 @@ public final class MergeSkipTexts {
                 : "";
         String goal =
             reason == MergeSkipReason.LINK_TO_NAMESAKE ? "skip the membership" : "keep it as is";
-        reverts.add(revert(reason, renderer));
-        List<FullPath> excluded =
+        revertRemedies.add(revertAdvice(reason, renderer));
+        List<FullPath> pathsToExclude =
             reason == MergeSkipReason.LINK_TO_NAMESAKE
                 ? List.of(path)
                 : renderer.itemsSharingMessage();
-        accepts.add(
+        excludeRemedies.add(
             "To %s%s, add: %s"
                 .formatted(
-                    goal, caveat, renderer.suggestions().repeatOption("--exclude", excluded)));
+                    goal,
+                    caveat,
+                    renderer.suggestions().repeatOption("--exclude", pathsToExclude)));
       }
     }
-    return outputMode.prints(TextKind.EXPLANATION)
-        ? Stream.concat(reverts.stream(), accepts.stream()).toList()
-        : List.copyOf(reverts);
+    return outputMode.printsOnScreen(TextKind.EXPLANATION)
+        ? Stream.concat(revertRemedies.stream(), excludeRemedies.stream()).toList()
+        : List.copyOf(revertRemedies);
   }
 
   /** Returns a remedy's command, if the remedy has no other step and no caveat. */
-  public static Optional<String> onlyCommand(String remedy) {
+  public static Optional<String> extractSoleCommand(String remedy) {
     List<String> lines = remedy.lines().toList();
-    return lines.size() == 2 && lines.getFirst().equals(ANYWAY + "run:")
+    return lines.size() == 2 && lines.getFirst().equals(REVERT_ANYWAY_PREFIX + "run:")
         ? Optional.of(lines.getLast())
         : Optional.empty();
   }
 
-  private static String revert(MergeSkipReason reason, NoteRenderer renderer) {
+  private static String revertAdvice(MergeSkipReason reason, NoteRenderer renderer) {
     Suggestions suggestions = renderer.suggestions();
     List<FullPath> items = renderer.itemsSharingMessage();
     return switch (reason) {
       case LINK_TO_NAMESAKE ->
-          "To add the membership anyway, run this afterwards:" + addMember(renderer);
+          "To add the membership anyway, run this afterwards:" + addMemberCommand(renderer);
       case UNKNOWN_RECORD ->
-          ANYWAY
+          REVERT_ANYWAY_PREFIX
               + (renderer.isUndo()
                   ? suggestions.undoUpToNowAdvice(items)
                   : renderer.recoverAdvice(Flag.OVERWRITE));
       case BOUND_TO_PASSWORD, BOUND_TO_RUN_CREDENTIALS ->
-          "To revert both the settings and the password or key, " + withOldCredentials(renderer);
+          "To revert both the settings and the password or key, " + oldCredentialsAdvice(renderer);
       case BOUND_TO_REVIVED_SECRET_IDS ->
           "To revert it, repeat this 'undo' after you destroy those secret IDs:"
-              + destroySecretIds(renderer);
+              + destroySecretIdsCommands(renderer);
       case LIFTS_REVOCATION ->
           "To revert it anyway, and let those certificates log in again, "
               + renderer.recoverAdvice(Flag.OVERWRITE);
       case TRIMMED ->
           "To recover those versions as a separate key, " + renderer.copyKeyAdvice("-untrimmed");
-      case NEW_MOUNT_EDITED -> replaceMount(renderer);
+      case NEW_MOUNT_EDITED -> replaceMountAdvice(renderer);
       case NEW_KV_MOUNT_EDITED ->
           "To add the lost secrets to the new mount, keeping its values and without downtime, %s\n%s"
               .formatted(
-                  suggestions.recoverAdvice(running -> running.recoverSnapshotPaths(items)),
-                  replaceMount(renderer));
+                  suggestions.recoverAdvice(command -> command.recoverSnapshotPaths(items)),
+                  replaceMountAdvice(renderer));
       case ENGINE_DISABLED ->
           "To recover the mount anyway, " + suggestions.undoUpToNowAdvice(renderer.note().paths());
       // Suggest an undo of the same period, not up to now. Only the name conflicts, so once it is
@@ -227,12 +229,12 @@ public final class MergeSkipTexts {
                   .formatted(renderer.quotedPaths(), suggestions.undoUpToNowAdvice(items))
               : "To revert it anyway, rename or delete %s, and %s"
                   .formatted(
-                      renderer.quotedPaths(), suggestions.undoAdvice(items, running -> running));
+                      renderer.quotedPaths(), suggestions.undoAdvice(items, command -> command));
       case ALIAS_TAKEN ->
           "To revert it anyway, look up the conflicting alias's ID, and delete that alias:%s\nThen %s%s"
               .formatted(
-                  suggestions.commands().deleteAlias(renderer.referencedPath()),
-                  suggestions.undoAdvice(items, running -> running),
+                  suggestions.commandRenderer().deleteAliasLines(renderer.referencedPath()),
+                  suggestions.undoAdvice(items, command -> command),
                   ProblemTexts.ALIAS_WARNING);
       // A recreated entity or group can't be replaced with the original while a later membership or
       // policy refers to its new ID, so the user must remove those references first.
@@ -242,7 +244,7 @@ public final class MergeSkipTexts {
                       .formatted(renderer.renameIdentityAdvice())
                   : renderer.item().text().matches("(.*/)?auth/.+/")
                       ? "To revert it anyway, the new auth method must make room. To see how, and whose logins that affects, "
-                      : ANYWAY)
+                      : REVERT_ANYWAY_PREFIX)
               + suggestions.undoUpToNowAdvice(items);
       case CYCLE ->
           "To revert it anyway, remove the subgroup membership that causes the cycle, and "
@@ -250,11 +252,11 @@ public final class MergeSkipTexts {
       case ENGINE_ELSEWHERE ->
           "To revert it anyway, move the mount back to its original path, and "
               + suggestions.undoUpToNowAdvice(items);
-      default -> ANYWAY + suggestions.undoUpToNowAdvice(items);
+      default -> REVERT_ANYWAY_PREFIX + suggestions.undoUpToNowAdvice(items);
     };
   }
 
-  private static String replaceMount(NoteRenderer renderer) {
+  private static String replaceMountAdvice(NoteRenderer renderer) {
     return "To recover the original mount anyway, and move the new one aside, "
         + renderer.suggestions().undoUpToNowAdvice(renderer.itemsSharingMessage());
   }
@@ -263,42 +265,44 @@ public final class MergeSkipTexts {
    * Returns a shell command that adds a member to an identity group. The command reads the current
    * members first, because Vault's API replaces the whole member list.
    */
-  private static String addMember(NoteRenderer renderer) {
+  private static String addMemberCommand(NoteRenderer renderer) {
     FullPath member = renderer.note().lastPath();
     return "\n  "
         + "vault read -format=json %1$s | jq --arg id \"$(vault read -field=id %2$s)\" '{%3$s: (.data.%3$s + [$id])}' | vault write %1$s -"
             .formatted(
-                renderer.suggestions().path(renderer.note().path(1)),
-                renderer.suggestions().path(member),
+                renderer.suggestions().quotedPath(renderer.note().path(1)),
+                renderer.suggestions().quotedPath(member),
                 isEntity(member) ? "member_entity_ids" : "member_group_ids");
   }
 
   private static boolean isEntity(FullPath path) {
-    return IdentityPath.byName(path.text())
+    return IdentityPath.parseIfByName(path.text())
         .filter(identity -> identity.kind().equals("entity"))
         .isPresent();
   }
 
-  private static String destroySecretIds(NoteRenderer renderer) {
+  private static String destroySecretIdsCommands(NoteRenderer renderer) {
     String endpoint =
         renderer
             .suggestions()
-            .path(new FullPath(renderer.item().text() + "/secret-id-accessor/destroy"));
+            .quotedPath(new FullPath(renderer.item().text() + "/secret-id-accessor/destroy"));
     return renderer.note().values().stream()
-        .map(accessor -> endpoint + " secret_id_accessor=" + SafeText.word(accessor))
-        .map(arguments -> renderer.suggestions().commands().vault("write", arguments))
+        .map(accessor -> endpoint + " secret_id_accessor=" + SafeText.quote(accessor))
+        .map(arguments ->
+            renderer.suggestions().commandRenderer().namespacedVaultLine("write", arguments))
         .collect(Collectors.joining());
   }
 
-  private static String withOldCredentials(NoteRenderer renderer) {
+  private static String oldCredentialsAdvice(NoteRenderer renderer) {
     return renderer.suggestions().oldCredentialsAdvice(renderer.itemsSharingMessage());
   }
 
-  private static String readVersion(NoteRenderer renderer) {
+  private static String readVersionAdvice(NoteRenderer renderer) {
     Suggestions suggestions = renderer.suggestions();
     return suggestions
-        .commands()
-        .readVersion(renderer.item(), renderer.note().lastText(), suggestions.snapshot())
+        .commandRenderer()
+        .kvGetVersionLine(
+            renderer.item(), renderer.note().lastValue(), suggestions.snapshotArgument())
         .map("run:"::concat)
         .orElse("use 'kv get' with --secret-version and " + suggestions.snapshotOption());
   }

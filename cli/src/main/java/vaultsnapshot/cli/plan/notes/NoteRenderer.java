@@ -48,18 +48,18 @@ public record NoteRenderer(
     this(report.operation(), report.suggestions(), item, note);
   }
 
-  public static String ofNotice(PlanReport report, Note notice) {
+  public static String renderNotice(PlanReport report, Note notice) {
     return new NoteRenderer(report, new FullPath(""), notice).text();
   }
 
   public String text() {
     return switch (note.code()) {
-      case SideEffect effect -> SideEffectTexts.of(effect, this);
-      case IntendedOmission omission -> OmissionTexts.of(omission, this);
-      case ItemProblem problem -> ProblemTexts.of(problem, this);
-      case PlanNotice notice -> NoticeTexts.of(notice, this);
-      case SnapshotWarning _ -> CheckTexts.of(note);
-      case MergeSkipReason reason -> MergeSkipTexts.of(reason, this);
+      case SideEffect effect -> SideEffectTexts.message(effect, this);
+      case IntendedOmission omission -> OmissionTexts.message(omission, this);
+      case ItemProblem problem -> ProblemTexts.message(problem, this);
+      case PlanNotice notice -> NoticeTexts.message(notice, this);
+      case SnapshotWarning _ -> CheckTexts.warningText(note);
+      case MergeSkipReason reason -> MergeSkipTexts.message(reason, this);
     };
   }
 
@@ -68,7 +68,7 @@ public record NoteRenderer(
    * credentials, this omits the suggested command, because the plan prints one command for all such
    * items.
    */
-  public String inRow() {
+  public String rowText() {
     if (note.is(SideEffect.ONLY_FIELDS)) {
       // The row already lists the fields that change.
       return "keeps all other fields and the metadata";
@@ -90,7 +90,7 @@ public record NoteRenderer(
    */
   String recoverReferencedAdvice(Flag... flags) {
     return suggestions.recoverAdvice(
-        running -> running.recoverSnapshotPaths(note.paths(), flags), flags);
+        command -> command.recoverSnapshotPaths(note.paths(), flags), flags);
   }
 
   /**
@@ -98,7 +98,7 @@ public record NoteRenderer(
    * to, in addition to the paths that the user requested.
    */
   String includeReferencedAdvice() {
-    return suggestions.recoverAdvice(running -> running.including(note.paths()));
+    return suggestions.recoverAdvice(command -> command.including(note.paths()));
   }
 
   /**
@@ -109,14 +109,14 @@ public record NoteRenderer(
     return suggestions.hasOtherTarget()
         ? "choose a new name with --to."
         : suggestions
-            .command(running -> running.recoverTo(item, item.resolve(suffix)))
+            .renderDerivedCommand(command -> command.recoverTo(item, item.resolve(suffix)))
             .map("run:"::concat)
             .orElse(
                 "run 'recover' for that key with --to NEW_PATH " + suggestions.snapshotOption());
   }
 
   String vaultCommand(String subcommand, String arguments) {
-    return suggestions.commands().vault(subcommand, arguments);
+    return suggestions.commandRenderer().namespacedVaultLine(subcommand, arguments);
   }
 
   boolean isUndo() {
@@ -124,7 +124,7 @@ public record NoteRenderer(
   }
 
   String quotedItemPath() {
-    return suggestions().path(item);
+    return suggestions().quotedPath(item);
   }
 
   FullPath referencedPath() {
@@ -132,32 +132,34 @@ public record NoteRenderer(
   }
 
   String quotedReferencedPath() {
-    return suggestions.path(referencedPath());
+    return suggestions.quotedPath(referencedPath());
   }
 
-  String lastPath() {
-    return suggestions.path(note.lastPath());
+  String quotedLastPath() {
+    return suggestions.quotedPath(note.lastPath());
   }
 
   String quotedPaths() {
-    return note.paths().stream().map(suggestions()::path).collect(Collectors.joining(", "));
+    return note.paths().stream().map(suggestions()::quotedPath).collect(Collectors.joining(", "));
   }
 
   String quotedValues() {
-    return SafeText.words(note.values());
+    return SafeText.quoteAndJoin(note.values());
   }
 
   /** Returns the values of a note that lists an item's fields. */
-  String fields() {
-    return SafeText.words(note.values().stream().map(ApiFields::apiNameOfPlanField).toList());
+  String quotedFieldNames() {
+    return SafeText.quoteAndJoin(
+        note.values().stream().map(ApiFields::apiNameOfPlanField).toList());
   }
 
   String abbreviatedValues() {
-    return InputProblems.joinFirstTen(note.values().stream().map(SafeText::word).toList(), ", ");
+    return InputProblems.joinFirstTen(note.values().stream().map(SafeText::quote).toList(), ", ");
   }
 
   String abbreviatedPaths() {
-    return InputProblems.joinFirstTen(note.paths().stream().map(suggestions::path).toList(), ", ");
+    return InputProblems.joinFirstTen(
+        note.paths().stream().map(suggestions::quotedPath).toList(), ", ");
   }
 
   /**
@@ -165,17 +167,20 @@ public record NoteRenderer(
    * works. Vault renames them only by their ID.
    */
   String renameIdentityAdvice() {
-    Optional<IdentityPath> named = IdentityPath.byName(item.text());
-    if (named.isEmpty()
+    Optional<IdentityPath> identityPath = IdentityPath.parseIfByName(item.text());
+    if (identityPath.isEmpty()
         || itemsSharingMessage.size() != 1
         || !UrlPaths.worksInCommand(item.text())) {
       return ".";
     }
-    IdentityPath identity = named.get();
-    String read = vaultCommand("read -field=id", quotedItemPath()).strip();
-    String byId = suggestions.path(new FullPath(identity.mount() + identity.kind() + "/id/"));
-    String name = SafeText.word("name=" + identity.name().orElseThrow() + "-new");
-    return ":" + vaultCommand("write", "%s\"$(%s)\" %s".formatted(byId, read, name));
+    IdentityPath identity = identityPath.get();
+    String readIdCommand = vaultCommand("read -field=id", quotedItemPath()).strip();
+    String idPathPrefix =
+        suggestions.quotedPath(new FullPath(identity.mountPath() + identity.kind() + "/id/"));
+    String nameArgument = SafeText.quote("name=" + identity.name().orElseThrow() + "-new");
+    return ":"
+        + vaultCommand(
+            "write", "%s\"$(%s)\" %s".formatted(idPathPrefix, readIdCommand, nameArgument));
   }
 
   /**
@@ -187,11 +192,11 @@ public record NoteRenderer(
     return Printable.escapeLine(String.join(", ", note.values()));
   }
 
-  String value(int index) {
-    return SafeText.word(note.text(index));
+  String quotedValue(int index) {
+    return SafeText.quote(note.valueAt(index));
   }
 
-  String count(int index, String noun) {
+  String countWithNoun(int index, String noun) {
     return Amounts.count(note.number(index), noun);
   }
 }

@@ -16,35 +16,35 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /** The wording for caveats about a mount, or about a whole plan or result. */
 public final class NoticeTexts {
-  public static final String OVERWRITES = "Overwrites current values.";
+  public static final String OVERWRITE_WARNING = "Overwrites current values.";
 
-  private static final String WIDER_PERIOD =
+  private static final String WIDER_PERIOD_WARNING =
       "This plan covers more time than you asked for, and may revert intended changes.";
-  private static final String WHOLE_MOUNTS =
+  private static final String WHOLE_MOUNTS_WARNING =
       "Whole mounts regain revoked users and credentials, but no leases or newer keys.";
-  private static final String REMOVED_ROLES =
+  private static final String REMOVED_ROLES_WARNING =
       "Roles that you removed after the snapshot return with their auth method.";
 
   /** What the values of {@link PlanNotice#ISSUED_SINCE} count. */
-  private static final List<String> ISSUED = List.of("secret ID", "token");
+  private static final List<String> ISSUED_CREDENTIAL_NOUNS = List.of("secret ID", "token");
 
   private NoticeTexts() {}
 
-  static String of(PlanNotice code, NoteRenderer renderer) {
+  static String message(PlanNotice code, NoteRenderer renderer) {
     return switch (code) {
       case WIDER_THAN_REQUESTED ->
-          WIDER_PERIOD
+          WIDER_PERIOD_WARNING
               + "\n'undo' can only work between snapshots. Review every path, and use --exclude for changes that you want to keep.\nThe plan marks KV v2 changes made outside your time range, but can't tell when other items changed. A value that no snapshot captured can't be recovered.";
       case REVERTS_RUN ->
           "This plan reverts an earlier run. It keeps what that run created, and passwords that were set since.";
       case CREATED_ACCESS_MAY_WIDEN ->
           "Warning: This revert changes access, but keeps what the earlier run created: %s. Users can gain access that they never had. After it succeeds, see docs/recover/revert.md#finish-by-hand"
-              .formatted(firstPaths(renderer));
+              .formatted(abbreviatedPaths(renderer));
       case SERVER_UPGRADED ->
           "The server was upgraded from %s to %s in this period, so the plan may list changes that the upgrade itself made. Use --exclude to keep those changes."
               .formatted(
-                  Printable.escapeLine(renderer.note().text(0)),
-                  Printable.escapeLine(renderer.note().lastText()));
+                  Printable.escapeLine(renderer.note().valueAt(0)),
+                  Printable.escapeLine(renderer.note().lastValue()));
 
       case UNPROVEN_CLUSTER_ID ->
           "Warning: The snapshot claims this cluster's ID, but has none of this cluster's keys. Unless a restore replaced those keys, the snapshot is forged, so don't apply this plan.";
@@ -57,17 +57,19 @@ public final class NoticeTexts {
                       .suggestions()
                       .undoAdvice(
                           renderer.note().paths(),
-                          running -> running.between(renderer.note().text(0), running.to())));
+                          command ->
+                              command.withPeriod(
+                                  renderer.note().valueAt(0), command.toArgument())));
       case OUTDATED_ITEMS ->
           "Warning: This plan recreates %s with older values than a plan that you skipped. To get the newer values, exclude those paths here, and then %s"
-              .formatted(firstPaths(renderer), recoverFromSkippedPlan(renderer));
+              .formatted(abbreviatedPaths(renderer), skippedPlanAdvice(renderer));
       case ITEMS_LEFT_BEHIND ->
           "Warning: Unlike a plan that you skipped, this plan doesn't recreate %s. To recover that too, %s"
-              .formatted(firstPaths(renderer), recoverFromSkippedPlan(renderer));
-      case OVERWRITE_ASSUMED -> OVERWRITES;
+              .formatted(abbreviatedPaths(renderer), skippedPlanAdvice(renderer));
+      case OVERWRITE_ASSUMED -> OVERWRITE_WARNING;
       case VERSION_CHOSEN_BY_DATE ->
           "Version %s is from Vault's history. It was chosen by date, and nothing was compared with the snapshot. Answer n to do that, which needs the keys."
-              .formatted(renderer.value(0));
+              .formatted(renderer.quotedValue(0));
       case NEW_IDS ->
           "The entities, groups and CAs that this plan recreates get new IDs. Policies, MFA enforcements and OIDC assignments that use the old IDs won't apply to them.";
       case EXACT_KEEPS_IDS ->
@@ -97,17 +99,17 @@ public final class NoticeTexts {
                       .recoverMountElsewhereAdvice(
                           renderer.referencedPath(), renderer.note().lastPath()));
       case WITHOUT_KV_HISTORY ->
-          recoveredWithout("older versions and soft-deleted secrets", renderer);
+          partialRecoveryMessage("older versions and soft-deleted secrets", renderer);
       case WITHOUT_PKI_HISTORY ->
-          recoveredWithout(
+          partialRecoveryMessage(
               "its CRL, issued certificates, issuer IDs, and ACME and tidy settings. Without the CRL, revoked certificates become valid again",
               renderer);
       case WITHOUT_WRAPPING_KEY ->
-          recoveredWithout("its wrapping key for key imports (BYOK)", renderer);
+          partialRecoveryMessage("its wrapping key for key imports (BYOK)", renderer);
       case WHOLE_MOUNTS ->
           !renderer.note().values().isEmpty()
-              ? REMOVED_ROLES
-              : WHOLE_MOUNTS
+              ? REMOVED_ROLES_WARNING
+              : WHOLE_MOUNTS_WARNING
                   + "\nEach gets exactly the contents that it had in the snapshot, so revoke those users, secret IDs and certificates again. Its tokens aren't recovered.";
       case DATABASE_PASSWORDS ->
           "If a database's root password has changed since the snapshot, Vault will have the old one: afterwards, write the current password to MOUNT/config/NAME. Static role passwords will be rotated.";
@@ -116,10 +118,10 @@ public final class NoticeTexts {
               .orElse("");
       case CREDENTIALS_CHANGED_SINCE ->
           "These items keep their current passwords or keys, which differ from those in the snapshot that you reverted to: "
-              + firstPaths(renderer);
+              + abbreviatedPaths(renderer);
       case TOKENS_REVOKED ->
           "%s disappeared, counting logouts and backups. 'undo' can't revive tokens."
-              .formatted(renderer.count(0, "unexpired token"));
+              .formatted(renderer.countWithNoun(0, "unexpired token"));
       case ALREADY_MOUNTED ->
           "%s is already mounted, so --whole doesn't replace it. This plan compares its items one by one instead."
               .formatted(renderer.quotedPaths());
@@ -128,7 +130,7 @@ public final class NoticeTexts {
               .formatted(renderer.quotedPaths(), renderer.includeReferencedAdvice());
       case RESTRICTIONS_MISSING ->
           "Warning: This plan recreates users or AppRoles without their entities, which were disabled or had a deny rule: %s. Recover those entities too, or the restrictions no longer apply."
-              .formatted(firstPaths(renderer));
+              .formatted(abbreviatedPaths(renderer));
       case AFFECTS_OWN_TOKEN ->
           "Warning: These changes could take access away from your own token: %s. The CLI can't tell which policy you depend on, so you could be locked out before the command finishes. To be safe, use a token with a POLICY that allows these writes, and that this plan doesn't change. An administrator with 'sudo' on auth/token/create can create it with 'vault token create -orphan -policy=POLICY -ttl=1h'."
               .formatted(renderer.quotedPaths());
@@ -146,23 +148,24 @@ public final class NoticeTexts {
    * Returns a one-line version of a general caveat, for a plan that is shortened to fit the screen.
    * Returns nothing if the notice has no short version.
    */
-  public static Optional<String> brief(Note notice) {
+  public static Optional<String> briefMessage(Note notice) {
     return Optional.ofNullable(
         switch (notice.code()) {
-          case PlanNotice.WIDER_THAN_REQUESTED -> WIDER_PERIOD;
+          case PlanNotice.WIDER_THAN_REQUESTED -> WIDER_PERIOD_WARNING;
           case PlanNotice.TOKENS_REVOKED ->
               "%s disappeared. 'undo' can't revive tokens."
                   .formatted(Amounts.count(notice.number(0), "unexpired token"));
           case PlanNotice.NEW_IDS ->
               "Recreated entities, groups and CAs get new IDs, which breaks references to them.";
-          case PlanNotice.WHOLE_MOUNTS -> !notice.values().isEmpty() ? REMOVED_ROLES : WHOLE_MOUNTS;
+          case PlanNotice.WHOLE_MOUNTS ->
+              !notice.values().isEmpty() ? REMOVED_ROLES_WARNING : WHOLE_MOUNTS_WARNING;
           case PlanNotice.DATABASE_PASSWORDS ->
               "Databases get the snapshot's root passwords, and static roles are rotated.";
           default -> null;
         });
   }
 
-  /** Returns the kind of text that a notice's {@link #brief} version omits. */
+  /** Returns the kind of text that a notice's {@link #briefMessage} version omits. */
   public static TextKind kindOfOmittedText(Note notice) {
     return notice.is(PlanNotice.WIDER_THAN_REQUESTED) || notice.is(PlanNotice.WHOLE_MOUNTS)
         ? TextKind.EXPLANATION
@@ -178,76 +181,84 @@ public final class NoticeTexts {
   public static Optional<String> summarizeKeptItems(
       Suggestions suggestions, List<Note> notices, OutputMode outputMode) {
     List<String> counts = new ArrayList<>();
-    List<String> toRevoke = new ArrayList<>();
-    Optional<Note> added =
+    List<String> nounsToRevoke = new ArrayList<>();
+    Optional<Note> addedItemsNotice =
         notices.stream().filter(note -> note.is(PlanNotice.ADDED_SINCE)).findFirst();
-    added.ifPresent(note -> counts.add(Amounts.count(note.paths().size(), "newer item")));
+    addedItemsNotice.ifPresent(
+        note -> counts.add(Amounts.count(note.paths().size(), "newer item")));
     for (Note note : notices) {
-      for (int i = 0; i < ISSUED.size(); i++) {
+      for (int i = 0; i < ISSUED_CREDENTIAL_NOUNS.size(); i++) {
         if (note.is(PlanNotice.ISSUED_SINCE) && note.number(i) > 0) {
-          counts.add(Amounts.count(note.number(i), "newer " + ISSUED.get(i)));
-          toRevoke.add(ISSUED.get(i) + "s");
+          counts.add(Amounts.count(note.number(i), "newer " + ISSUED_CREDENTIAL_NOUNS.get(i)));
+          nounsToRevoke.add(ISSUED_CREDENTIAL_NOUNS.get(i) + "s");
         }
       }
     }
     if (counts.isEmpty()) {
       return Optional.empty();
     }
-    String kept = "Kept %s.".formatted(String.join(", ", counts).replaceFirst("(.*), ", "$1 and "));
-    if (!outputMode.prints(TextKind.EXPLANATION)) {
-      return Optional.of(kept);
+    String keptSummary =
+        "Kept %s.".formatted(String.join(", ", counts).replaceFirst("(.*), ", "$1 and "));
+    if (!outputMode.printsOnScreen(TextKind.EXPLANATION)) {
+      return Optional.of(keptSummary);
     }
 
     List<String> steps = new ArrayList<>();
-    if (!toRevoke.isEmpty()) {
-      steps.add("revoke those " + String.join(" and ", toRevoke));
+    if (!nounsToRevoke.isEmpty()) {
+      steps.add("revoke those " + String.join(" and ", nounsToRevoke));
     }
-    if (added.isPresent()) {
-      steps.add(reviewItems(suggestions));
+    if (addedItemsNotice.isPresent()) {
+      steps.add(reviewItemsAdvice(suggestions));
     }
     return Optional.of(
         "%s After an attack, %s%s"
-            .formatted(kept, String.join(", and ", steps), added.isPresent() ? "" : "."));
+            .formatted(
+                keptSummary,
+                String.join(", and ", steps),
+                addedItemsNotice.isPresent() ? "" : "."));
   }
 
   /** Returns the advice that a compact result leaves to the details of an undo's plan. */
-  public static String afterAttack(Suggestions suggestions) {
+  public static String afterAttackAdvice(Suggestions suggestions) {
     return "'undo' keeps newer items, secret IDs and tokens. After an attack, revoke those secret IDs and tokens, and "
-        + reviewItems(suggestions);
+        + reviewItemsAdvice(suggestions);
   }
 
-  private static String reviewItems(Suggestions suggestions) {
+  private static String reviewItemsAdvice(Suggestions suggestions) {
     return "review the items:"
-        + suggestions.commands().diff(suggestions.snapshot(), Optional.empty(), List.of());
+        + suggestions
+            .commandRenderer()
+            .diffLine(suggestions.snapshotArgument(), Optional.empty(), List.of());
   }
 
-  private static String firstPaths(NoteRenderer renderer) {
+  private static String abbreviatedPaths(NoteRenderer renderer) {
     return InputProblems.joinFirstTen(
-        renderer.note().paths().stream().map(renderer.suggestions()::path).toList(), ", ");
+        renderer.note().paths().stream().map(renderer.suggestions()::quotedPath).toList(), ", ");
   }
 
-  private static String recoverFromSkippedPlan(NoteRenderer renderer) {
+  private static String skippedPlanAdvice(NoteRenderer renderer) {
     return renderer
         .suggestions()
-        .recoverFromAdvice(renderer.note().text(0), renderer.note().paths());
+        .recoverFromSnapshotAdvice(renderer.note().valueAt(0), renderer.note().paths());
   }
 
-  private static String recoveredWithout(String lost, NoteRenderer renderer) {
-    String loss = "%s will be recovered without %s.".formatted(renderer.quotedPaths(), lost);
+  private static String partialRecoveryMessage(String lostParts, NoteRenderer renderer) {
+    String lossMessage =
+        "%s will be recovered without %s.".formatted(renderer.quotedPaths(), lostParts);
     return renderer.suggestions().hasOtherTarget()
             || renderer.suggestions().isOtherCluster()
             || renderer.note().isInOtherNamespace()
-        ? loss
-        : loss
+        ? lossMessage
+        : lossMessage
             + "\nA complete recovery needs --whole (brief downtime; works only in the cluster that took the snapshot). The mount must be missing or empty for that. If it has newer data that you want to keep, apply this plan. Otherwise, cancel it, and "
             + renderer.recoverReferencedAdvice(Flag.WHOLE);
   }
 
   private static String excludeFailedAdvice(NoteRenderer renderer) {
-    List<FullPath> failed = renderer.note().paths();
+    List<FullPath> failedPaths = renderer.note().paths();
     return renderer
         .suggestions()
-        .command(running -> running.excluding(failed))
-        .orElse("\n  " + renderer.suggestions().repeatOption("--exclude", failed));
+        .renderDerivedCommand(command -> command.excluding(failedPaths))
+        .orElse("\n  " + renderer.suggestions().repeatOption("--exclude", failedPaths));
   }
 }

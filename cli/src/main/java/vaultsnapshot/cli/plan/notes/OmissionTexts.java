@@ -7,7 +7,7 @@ import vaultsnapshot.recovery.plan.IntendedOmission;
 final class OmissionTexts {
   private OmissionTexts() {}
 
-  static String of(IntendedOmission code, NoteRenderer renderer) {
+  static String message(IntendedOmission code, NoteRenderer renderer) {
     return switch (code) {
       case ADDED -> "created after the snapshot that you are reverting to";
       case DIFFERS -> "differs from the snapshot; add --overwrite to revert it";

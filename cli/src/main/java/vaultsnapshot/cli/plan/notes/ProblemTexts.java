@@ -18,14 +18,14 @@ final class ProblemTexts {
   static final String ALIAS_WARNING =
       "\nWarning: If that alias belongs to a disabled or restricted entity, deleting it lifts those restrictions for the user.";
 
-  private static final String DELETED_NAMESPACE =
+  private static final String DELETED_NAMESPACE_ADVICE =
       "If it was deleted, only 'restore' brings back its logins, and that loses all later writes in the cluster. For its secrets and policies alone, recreate it with 'bao namespace create', and then ";
 
   private ProblemTexts() {}
 
-  static String of(ItemProblem code, NoteRenderer renderer) {
+  static String message(ItemProblem code, NoteRenderer renderer) {
     return switch (code) {
-      case ERROR -> renderer.note().text(0);
+      case ERROR -> renderer.note().valueAt(0);
       case NOT_IN_SNAPSHOT -> "%s isn't in this snapshot.".formatted(renderer.quotedItemPath());
       case PATH_SYNTAX ->
           PathCorrections.hasWildcard(renderer.item().text())
@@ -49,7 +49,7 @@ final class ProblemTexts {
           "Did you mean %s?"
               .formatted(
                   renderer.note().paths().stream()
-                      .map(renderer.suggestions()::path)
+                      .map(renderer.suggestions()::quotedPath)
                       .collect(Collectors.joining(" or ")));
       case PART_OF_ITEM ->
           "%s can only be recovered as part of %s. Use that path."
@@ -60,16 +60,16 @@ final class ProblemTexts {
           "Tokens and their cubbyholes can't be recovered individually. Let their clients log in again, or 'restore' the whole cluster.";
       case ONLY_DELETED_SECRETS ->
           "%s has %s, all deleted before the snapshot was taken. Choose an earlier snapshot."
-              .formatted(renderer.quotedItemPath(), renderer.count(0, "secret"));
+              .formatted(renderer.quotedItemPath(), renderer.countWithNoun(0, "secret"));
       case IS_NAMESPACE ->
           renderer.note().paths().isEmpty()
               ? "This is a namespace. Specify the mounts or items in it."
               : "This namespace doesn't exist, or your token can't use it. "
-                  + DELETED_NAMESPACE
+                  + DELETED_NAMESPACE_ADVICE
                   + renderer.recoverReferencedAdvice();
       case NAMESPACE_UNAVAILABLE ->
           "This path's namespace doesn't exist, or your token can't use it. "
-              + DELETED_NAMESPACE
+              + DELETED_NAMESPACE_ADVICE
               + "recover them by their paths.";
       case OUTSIDE_MOUNTS ->
           "This storage entry belongs to no mount, so only a full cluster 'restore' can recover it.";
@@ -81,7 +81,7 @@ final class ProblemTexts {
       case NEEDS_OVERWRITE ->
           "The current value differs from the snapshot. To replace it, "
               + renderer.recoverAdvice(Flag.OVERWRITE);
-      case VERSION_STILL_HELD -> kvCommands(renderer);
+      case VERSION_STILL_HELD -> retainedVersionAdvice(renderer);
       case FIELDS_NOT_IN_SNAPSHOT ->
           "In this snapshot, %s lacks %s."
               .formatted(renderer.quotedItemPath(), renderer.quotedValues());
@@ -93,15 +93,16 @@ final class ProblemTexts {
       case LIVE_VERSION_DELETED ->
           "Version %s is deleted. To use it, undelete it first:%s"
               .formatted(
-                  renderer.value(0),
+                  renderer.quotedValue(0),
                   renderer.vaultCommand(
-                      "kv undelete -versions=" + renderer.value(0), renderer.quotedItemPath()));
+                      "kv undelete -versions=" + renderer.quotedValue(0),
+                      renderer.quotedItemPath()));
       case LIVE_VERSION_MISSING ->
           renderer.note().paths().contains(renderer.item())
               ? "Vault has no secret at this path. Check the path. If the secret was deleted, omit --live-version to recover it from a snapshot."
               : "Vault doesn't have version %s of this secret, or it is destroyed. To list the versions, run:%s"
                   .formatted(
-                      renderer.value(0),
+                      renderer.quotedValue(0),
                       renderer.vaultCommand("kv metadata get", renderer.quotedItemPath()));
       case MOUNT_MISSING ->
           "Nothing is mounted at %s. To recover the mount too, %s"
@@ -121,12 +122,13 @@ final class ProblemTexts {
               + renderer.abbreviatedPaths();
       case MOUNT_TYPE_CHANGED ->
           "The mount was %s and is now %s. Vault can't change a mount's type back. If you need the old type, enable a new mount and copy the data to it."
-              .formatted(renderer.value(0), renderer.value(1));
+              .formatted(renderer.quotedValue(0), renderer.quotedValue(1));
       case PLUGIN_MISSING ->
           "This mount needs the plugin %s. Register the plugin first."
               .formatted(renderer.quotedValues());
       case PLUGINS_UNREADABLE ->
-          "Your token can't list the cluster's plugins. Its policy needs: " + PluginCatalog.POLICY;
+          "Your token can't list the cluster's plugins. Its policy needs: "
+              + PluginCatalog.READ_CATALOG_POLICY;
       case QUOTA_FROM_PAUSE ->
           "Recover the quotas from another snapshot. This one was taken while 'recover' or 'undo' had lowered the quotas to block clients, so it doesn't have your real rate limits.";
       case QUOTA_MOUNT_MOVED ->
@@ -144,7 +146,7 @@ final class ProblemTexts {
                   renderer.isUndo()
                       ? renderer.suggestions().addOptionAdvice(Flag.EXACT)
                       : renderer.recoverAdvice(Flag.EXACT, Flag.OVERWRITE));
-      case DIFFERENT_KEY -> keyConflict(renderer);
+      case DIFFERENT_KEY -> keyConflictMessage(renderer);
       case KEY_TRIMMED ->
           "This key's versions before %s were trimmed after the snapshot, so their ciphertexts can't be decrypted. To recover those versions under another name, %s"
               .formatted(renderer.quotedValues(), renderer.copyKeyAdvice("-untrimmed"));
@@ -180,16 +182,16 @@ final class ProblemTexts {
               + renderer.recoverAdvice(Flag.EXACT, Flag.OVERWRITE);
       case ENTITY_MISSING ->
           "This alias belongs to an entity that no longer exists. Recover the entity, which includes this alias.";
-      case ALIAS_IN_USE -> aliasConflict(renderer);
+      case ALIAS_IN_USE -> aliasConflictMessage(renderer);
       case GROUP_CYCLE ->
           "Adding this group back to its former parent %s would create a membership cycle. Remove the former parent from this group's subgroups, then retry."
               .formatted(renderer.quotedPaths());
       case BREAKS_REFERENCE ->
           "This item won't work if you recover it alone, because it refers to %s by an ID that no longer exists. %s"
-              .formatted(renderer.quotedPaths(), withOldId(renderer, "both in one command"));
+              .formatted(renderer.quotedPaths(), originalIdAdvice(renderer, "both in one command"));
       case DEAD_REFERENCE ->
           "This item refers to %s by an ID that no longer exists, so the reference won't work. %s"
-              .formatted(renderer.quotedPaths(), withOldId(renderer, "the referenced item"));
+              .formatted(renderer.quotedPaths(), originalIdAdvice(renderer, "the referenced item"));
       case DEPENDENCY_MISSING ->
           "This item doesn't work without %s, which no longer exists. To recover that path too, %s"
               .formatted(renderer.quotedPaths(), renderer.includeReferencedAdvice());
@@ -237,14 +239,17 @@ final class ProblemTexts {
       case DELETE_AND_RETRY ->
           "This run couldn't finish creating the item, and a second run would skip an incomplete one. Delete the item if it exists, then run 'recover' again:"
               + renderer.vaultCommand("delete", renderer.quotedPaths())
-              + renderer.suggestions().command(SuggestedCommand::withFlags).orElse("");
+              + renderer
+                  .suggestions()
+                  .renderDerivedCommand(SuggestedCommand::withAddedFlags)
+                  .orElse("");
       case UNDELETE_MANUALLY ->
           "Run 'undo' again first. Only if that succeeds and the version is still scheduled for deletion, cancel the deletion with:"
               + renderer.vaultCommand(
                   "write",
                   renderer.quotedPaths()
                       + " versions="
-                      + SafeText.word(String.join(",", renderer.note().values())));
+                      + SafeText.quote(String.join(",", renderer.note().values())));
       case RETRY_WITH_OVERWRITE ->
           "If a second run skips this path, " + renderer.recoverAdvice(Flag.OVERWRITE);
       case CHANGED_SINCE_SAVED -> "no longer matches the saved plan";
@@ -254,7 +259,7 @@ final class ProblemTexts {
     };
   }
 
-  private static String keyConflict(NoteRenderer renderer) {
+  private static String keyConflictMessage(NoteRenderer renderer) {
     if (renderer.suggestions().hasOtherTarget()) {
       return "A different key already has this name. Choose a new name with --to.";
     }
@@ -271,28 +276,28 @@ final class ProblemTexts {
             renderer.suggestions().oldCredentialsAdvice(renderer.itemsSharingMessage()));
   }
 
-  private static String aliasConflict(NoteRenderer renderer) {
+  private static String aliasConflictMessage(NoteRenderer renderer) {
     return "The original alias can't be recovered, because %s now has a conflicting alias for %s. Look up that alias's ID, delete the alias, and retry:%s%s"
         .formatted(
             renderer.quotedReferencedPath(),
-            renderer.lastPath(),
-            renderer.suggestions().commands().deleteAlias(renderer.referencedPath()),
+            renderer.quotedLastPath(),
+            renderer.suggestions().commandRenderer().deleteAliasLines(renderer.referencedPath()),
             ALIAS_WARNING);
   }
 
-  private static String withOldId(NoteRenderer renderer, String what) {
+  private static String originalIdAdvice(NoteRenderer renderer, String itemsPhrase) {
     if (renderer.isUndo()) {
-      return "Recover %s, with the original ID.".formatted(what);
+      return "Recover %s, with the original ID.".formatted(itemsPhrase);
     }
-    IdOwner.Kind kind = renderer.note().constant(0, IdOwner.Kind.class);
+    IdOwner.Kind kind = renderer.note().enumConstant(0, IdOwner.Kind.class);
     if (kind == IdOwner.Kind.ROLE) {
       // Describe the options instead of suggesting a command. They depend on whether the role still
       // exists, which the plan doesn't know.
       return "Recover %s, with %s. If the role exists with another role ID, that also takes --overwrite --old-credentials."
-          .formatted(what, renderer.suggestions().snapshotOption());
+          .formatted(itemsPhrase, renderer.suggestions().snapshotOption());
     }
     Flag idPreservingFlag = kind == IdOwner.Kind.LOGIN_METHOD ? Flag.WHOLE : Flag.EXACT;
-    String advice = "To recover %s, with the original ID, ".formatted(what);
+    String advice = "To recover %s, with the original ID, ".formatted(itemsPhrase);
     if (renderer.note().is(ItemProblem.DEAD_REFERENCE)) {
       return advice
           + (idPreservingFlag == Flag.WHOLE
@@ -303,41 +308,41 @@ final class ProblemTexts {
         + renderer
             .suggestions()
             .recoverAdvice(
-                running ->
-                    running
+                command ->
+                    command
                         .recoverItems(
                             renderer.itemsSharingMessage(), idPreservingFlag, Flag.OVERWRITE)
-                        .flatMap(items -> items.including(renderer.note().paths())),
+                        .flatMap(itemsCommand -> itemsCommand.including(renderer.note().paths())),
                 idPreservingFlag,
                 Flag.OVERWRITE);
   }
 
-  private static String kvCommands(NoteRenderer renderer) {
-    RetainedVersionValues retained = RetainedVersionValues.of(renderer.note());
-    String version = SafeText.word(retained.version());
+  private static String retainedVersionAdvice(NoteRenderer renderer) {
+    RetainedVersionValues retainedVersion = RetainedVersionValues.of(renderer.note());
+    String version = SafeText.quote(retainedVersion.version());
     return "You may not need the snapshot: Vault still has version %s of this secret, which was written before the snapshot was taken. To get that version back, run the following, then check that the value is the one you want:%s%s"
         .formatted(
             version,
-            retained.needsUndelete()
+            retainedVersion.needsUndelete()
                 ? renderer.vaultCommand(
                     "kv undelete -versions=" + version, renderer.quotedItemPath())
                 : "",
-            retained.needsRollback()
+            retainedVersion.needsRollback()
                 ? renderer.vaultCommand(
                     "kv rollback -version=" + version, renderer.quotedItemPath())
                 : "");
   }
 
   /** macOS often decomposes accents (NFD), and Vault doesn't normalize paths. */
-  private static boolean differsOnlyInNormalization(FullPath one, FullPath other) {
-    return !one.equals(other)
-        && Normalizer.normalize(one.text(), Normalizer.Form.NFC)
-            .equals(Normalizer.normalize(other.text(), Normalizer.Form.NFC));
+  private static boolean differsOnlyInNormalization(FullPath path1, FullPath path2) {
+    return !path1.equals(path2)
+        && Normalizer.normalize(path1.text(), Normalizer.Form.NFC)
+            .equals(Normalizer.normalize(path2.text(), Normalizer.Form.NFC));
   }
 
   private static boolean isGroup(FullPath path) {
-    return IdentityPath.byName(path.text())
-        .filter(found -> found.kind().equals("group"))
+    return IdentityPath.parseIfByName(path.text())
+        .filter(identity -> identity.kind().equals("group"))
         .isPresent();
   }
 }

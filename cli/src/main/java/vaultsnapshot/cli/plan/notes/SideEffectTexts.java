@@ -9,7 +9,7 @@ import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 final class SideEffectTexts {
   private SideEffectTexts() {}
 
-  static String of(SideEffect code, NoteRenderer renderer) {
+  static String message(SideEffect code, NoteRenderer renderer) {
     return switch (code) {
       case RECREATED -> "someone deleted and recreated it after the snapshot";
       case LOSES_VALUE -> "Vault keeps no copy of the current value";
@@ -17,16 +17,17 @@ final class SideEffectTexts {
           (renderer.note().isUncertain()
                   ? "supersedes version %s"
                   : "current version %s stays in its history")
-              .formatted(renderer.value(0));
-      case REVERTS_WRITES -> revertedWrites(renderer);
+              .formatted(renderer.quotedValue(0));
+      case REVERTS_WRITES -> revertedWritesMessage(renderer);
       case ONLY_FIELDS ->
           "recovers only %s, and keeps all other fields and the metadata"
               .formatted(renderer.quotedValues());
       case HAS_LATER_VERSIONS ->
           "was written %s since the recovered version, so a later one may have newer values"
-              .formatted(renderer.count(0, "time"));
+              .formatted(renderer.countWithNoun(0, "time"));
       case FROM_LIVE_VERSION ->
-          "uses version %s (written %s)".formatted(renderer.value(0), renderer.value(1));
+          "uses version %s (written %s)"
+              .formatted(renderer.quotedValue(0), renderer.quotedValue(1));
       case MAY_ROUND_NUMBERS ->
           "Vault's API rounds large numbers, so this write may round those in "
               + renderer.quotedValues();
@@ -60,7 +61,7 @@ final class SideEffectTexts {
           "cancels the deletion that delete_version_after set for version "
               + renderer.quotedValues();
       case SHARED_PATH ->
-          IdentityPath.byName(renderer.item().text()).isPresent()
+          IdentityPath.parseIfByName(renderer.item().text()).isPresent()
               ? "overwrites the existing entity or group with the same name"
               : "this is the engine's configuration endpoint, not a secret";
       case EXPIRES_AT -> "expires at " + renderer.quotedValues();
@@ -71,13 +72,14 @@ final class SideEffectTexts {
           "unrecognized storage entry; if it is a single-use credential that has been used, recovering it makes it valid again";
       case WITH_SECRET_IDS ->
           "with %s, which will work again even if destroyed or used up after the snapshot"
-              .formatted(renderer.count(0, "secret ID"));
+              .formatted(renderer.countWithNoun(0, "secret ID"));
       case WITH_CREDENTIALS -> "with its credentials from the snapshot";
       case REPLACES_CREDENTIALS ->
           "reverts its %s; the current credentials may stop working"
               .formatted(renderer.unquotedValues());
       case REFILLS_CREDENTIALS -> "recovers its erased " + renderer.unquotedValues();
-      case INVALIDATES_SECRET_IDS -> "invalidates " + renderer.count(0, "current secret ID");
+      case INVALIDATES_SECRET_IDS ->
+          "invalidates " + renderer.countWithNoun(0, "current secret ID");
       case DESTROYS_KEY ->
           "permanently deletes the current key, so anything it encrypted or signed becomes unusable";
       case OVERDUE_KEY -> "the recovered key is overdue, so Vault will rotate it within a minute";
@@ -110,7 +112,7 @@ final class SideEffectTexts {
       case WHOLE_MOUNT -> "entire %s mount".formatted(renderer.quotedValues());
       case WITH_ITEMS -> "includes " + renderer.quotedValues();
       case WITHOUT_ITEMS ->
-          "without %s that you didn't select".formatted(renderer.count(0, "item"));
+          "without %s that you didn't select".formatted(renderer.countWithNoun(0, "item"));
       case REPLACES_EMPTY_MOUNT ->
           "replaces the current, empty %s mount and its settings"
               .formatted(renderer.quotedValues());
@@ -131,12 +133,12 @@ final class SideEffectTexts {
     };
   }
 
-  private static String revertedWrites(NoteRenderer renderer) {
+  private static String revertedWritesMessage(NoteRenderer renderer) {
     List<String> times = renderer.note().values().stream().skip(1).toList();
     return "was written %s since the recovered version (%s%s), and all of those writes are reverted"
         .formatted(
-            renderer.count(0, "time"),
+            renderer.countWithNoun(0, "time"),
             times.size() < renderer.note().number(0) ? "most recently " : "",
-            SafeText.words(times));
+            SafeText.quoteAndJoin(times));
   }
 }

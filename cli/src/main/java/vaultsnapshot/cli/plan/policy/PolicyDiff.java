@@ -33,7 +33,7 @@ public final class PolicyDiff {
    */
   private static final int MAX_LINES = 20_000;
 
-  private static final Pattern BLOCK = Pattern.compile("\\s*\"?(path|rule)\\b");
+  private static final Pattern BLOCK_START = Pattern.compile("\\s*\"?(path|rule)\\b");
 
   private static final Pattern INDENT = Pattern.compile("\\r?\\n[ \\t]*");
 
@@ -43,56 +43,61 @@ public final class PolicyDiff {
    * Returns a line-by-line diff, whose lines start with {@code "- "}, {@code "+ "}, or two spaces
    * for context.
    */
-  public static List<String> lines(String before, String after) {
-    List<String> old = before.lines().toList();
-    List<String> wanted = after.lines().toList();
-    List<String> all = new ArrayList<>();
-    if (old.equals(wanted)) {
-      return before.equals(after) ? List.of() : List.of("  (only line endings differ)");
+  public static List<String> diffLines(String oldPolicy, String newPolicy) {
+    List<String> oldEntries = oldPolicy.lines().toList();
+    List<String> newEntries = newPolicy.lines().toList();
+    List<String> diff = new ArrayList<>();
+    if (oldEntries.equals(newEntries)) {
+      return oldPolicy.equals(newPolicy) ? List.of() : List.of("  (only line endings differ)");
     }
-    if (old.size() + wanted.size() > MAX_LINES) {
-      add(all, "- ", old);
-      add(all, "+ ", wanted);
-      return all;
+    if (oldEntries.size() + newEntries.size() > MAX_LINES) {
+      addWithMarker(diff, "- ", oldEntries);
+      addWithMarker(diff, "+ ", newEntries);
+      return diff;
     }
-    int next = 0;
+    int nextOldIndex = 0;
     for (AbstractDelta<String> delta :
-        DiffUtils.diff(old, wanted, new MyersDiffWithLinearSpace<>()).getDeltas()) {
-      add(all, "  ", old.subList(next, delta.getSource().getPosition()));
-      add(all, "- ", delta.getSource().getLines());
-      add(all, "+ ", delta.getTarget().getLines());
-      next = delta.getSource().getPosition() + delta.getSource().size();
+        DiffUtils.diff(oldEntries, newEntries, new MyersDiffWithLinearSpace<>()).getDeltas()) {
+      addWithMarker(diff, "  ", oldEntries.subList(nextOldIndex, delta.getSource().getPosition()));
+      addWithMarker(diff, "- ", delta.getSource().getLines());
+      addWithMarker(diff, "+ ", delta.getTarget().getLines());
+      nextOldIndex = delta.getSource().getPosition() + delta.getSource().size();
     }
-    add(all, "  ", old.subList(next, old.size()));
-    return withoutDistantLines(removalsFirst(all));
+    addWithMarker(diff, "  ", oldEntries.subList(nextOldIndex, oldEntries.size()));
+    return withoutDistantLines(sortRemovalsFirst(diff));
   }
 
   /**
    * Returns a diff of only the changed rules, each on one line with its path. Falls back to a
    * line-by-line diff if a policy can't be split into rules.
    */
-  static List<String> rules(String before, String after) {
-    Optional<List<PolicyFormatter.Rule>> old = PolicyFormatter.of(before);
-    Optional<List<PolicyFormatter.Rule>> wanted = PolicyFormatter.of(after);
-    if (old.isEmpty() || wanted.isEmpty() || old.get().size() + wanted.get().size() > MAX_LINES) {
-      return lines(before, after);
+  static List<String> diffRules(String oldPolicy, String newPolicy) {
+    Optional<List<PolicyFormatter.Rule>> oldEntries = PolicyFormatter.splitIntoRules(oldPolicy);
+    Optional<List<PolicyFormatter.Rule>> newEntries = PolicyFormatter.splitIntoRules(newPolicy);
+    if (oldEntries.isEmpty()
+        || newEntries.isEmpty()
+        || oldEntries.get().size() + newEntries.get().size() > MAX_LINES) {
+      return diffLines(oldPolicy, newPolicy);
     }
-    List<String> removed = new ArrayList<>();
-    List<String> added = new ArrayList<>();
+    List<String> removedRules = new ArrayList<>();
+    List<String> addedRules = new ArrayList<>();
     for (AbstractDelta<String> delta :
-        DiffUtils.diff(linesOf(old.get()), linesOf(wanted.get()), new MyersDiffWithLinearSpace<>())
+        DiffUtils.diff(
+                linesOf(oldEntries.get()),
+                linesOf(newEntries.get()),
+                new MyersDiffWithLinearSpace<>())
             .getDeltas()) {
-      removed.addAll(delta.getSource().getLines());
-      added.addAll(delta.getTarget().getLines());
+      removedRules.addAll(delta.getSource().getLines());
+      addedRules.addAll(delta.getTarget().getLines());
     }
-    List<String> changed = new ArrayList<>(RulePairs.of(removed, added));
-    if (changed.isEmpty()) {
-      return before.equals(after) ? List.of() : List.of("  (only whitespace differs)");
+    List<String> ruleDiff = new ArrayList<>(RulePairs.pairedDiffLines(removedRules, addedRules));
+    if (ruleDiff.isEmpty()) {
+      return oldPolicy.equals(newPolicy) ? List.of() : List.of("  (only whitespace differs)");
     }
-    if (isReformatted(old.get(), wanted.get())) {
-      changed.add("  (whitespace differs too)");
+    if (isReformatted(oldEntries.get(), newEntries.get())) {
+      ruleDiff.add("  (whitespace differs too)");
     }
-    return changed;
+    return ruleDiff;
   }
 
   private static List<String> linesOf(List<PolicyFormatter.Rule> rules) {
@@ -104,11 +109,13 @@ public final class PolicyDiff {
    * out differently, or their first indented lines have different indentation.
    */
   private static boolean isReformatted(
-      List<PolicyFormatter.Rule> old, List<PolicyFormatter.Rule> wanted) {
-    Set<String> lines = old.stream().map(PolicyFormatter.Rule::line).collect(Collectors.toSet());
-    Set<PolicyFormatter.Rule> same = Set.copyOf(old);
-    return wanted.stream().anyMatch(rule -> lines.contains(rule.line()) && !same.contains(rule))
-        || Stream.of(old, wanted)
+      List<PolicyFormatter.Rule> oldEntries, List<PolicyFormatter.Rule> newEntries) {
+    Set<String> lines =
+        oldEntries.stream().map(PolicyFormatter.Rule::line).collect(Collectors.toSet());
+    Set<PolicyFormatter.Rule> oldRuleSet = Set.copyOf(oldEntries);
+    return newEntries.stream()
+            .anyMatch(rule -> lines.contains(rule.line()) && !oldRuleSet.contains(rule))
+        || Stream.of(oldEntries, newEntries)
                 .flatMap(rules ->
                     rules.stream()
                         .flatMap(rule -> INDENT.matcher(rule.source()).results())
@@ -119,14 +126,14 @@ public final class PolicyDiff {
             > 1;
   }
 
-  private static void add(List<String> all, String marker, List<String> lines) {
-    lines.forEach(line -> all.add(marker + Printable.escapeLine(line.replace("\t", "  "))));
+  private static void addWithMarker(List<String> diff, String marker, List<String> lines) {
+    lines.forEach(line -> diff.add(marker + Printable.escapeLine(line.replace("\t", "  "))));
   }
 
   /**
    * Sorts each block of changed lines in place, so that its removed lines precede its added ones.
    */
-  private static List<String> removalsFirst(List<String> lines) {
+  private static List<String> sortRemovalsFirst(List<String> lines) {
     int start = 0;
     for (int end = 0; end <= lines.size(); end++) {
       if (end == lines.size() || lines.get(end).startsWith(" ")) {
@@ -141,21 +148,21 @@ public final class PolicyDiff {
    * Replaces unchanged lines that are far from any change with "...". The first line of each
    * changed block is always kept, because a changed capability is meaningless without its path.
    */
-  private static List<String> withoutDistantLines(List<String> all) {
-    BitSet kept = new BitSet();
-    int block = 0;
-    for (int i = 0; i < all.size(); i++) {
-      if (BLOCK.matcher(all.get(i).substring(1)).lookingAt()) {
-        block = i;
+  private static List<String> withoutDistantLines(List<String> diff) {
+    BitSet keptIndexes = new BitSet();
+    int blockStart = 0;
+    for (int i = 0; i < diff.size(); i++) {
+      if (BLOCK_START.matcher(diff.get(i).substring(1)).lookingAt()) {
+        blockStart = i;
       }
-      if (!all.get(i).startsWith(" ")) {
-        kept.set(block);
-        kept.set(Math.max(0, i - CONTEXT_LINES), i + CONTEXT_LINES + 1);
+      if (!diff.get(i).startsWith(" ")) {
+        keptIndexes.set(blockStart);
+        keptIndexes.set(Math.max(0, i - CONTEXT_LINES), i + CONTEXT_LINES + 1);
       }
     }
-    return IntStream.range(0, all.size())
-        .filter(i -> kept.get(i) || i == 0 || kept.get(i - 1))
-        .mapToObj(i -> kept.get(i) ? all.get(i) : "  ...")
+    return IntStream.range(0, diff.size())
+        .filter(i -> keptIndexes.get(i) || i == 0 || keptIndexes.get(i - 1))
+        .mapToObj(i -> keptIndexes.get(i) ? diff.get(i) : "  ...")
         .toList();
   }
 
@@ -164,39 +171,40 @@ public final class PolicyDiff {
    * terminal would continue them at the left margin, where they could be mistaken for lines of the
    * plan.
    */
-  public static List<Line> render(String indent, String before, String after, Layout layout) {
-    int room =
+  public static List<Line> render(
+      String indent, String oldPolicy, String newPolicy, Layout layout) {
+    int maxColumns =
         layout.isPlain() ? Integer.MAX_VALUE : Math.max(layout.width() - indent.length() - 2, 2);
-    List<Line> rendered = new ArrayList<>();
-    for (String line : rules(before, after)) {
+    List<Line> renderedLines = new ArrayList<>();
+    for (String line : diffRules(oldPolicy, newPolicy)) {
       Colour colour =
           switch (line.charAt(0)) {
             case '+' -> Colour.GREEN;
             case '-' -> Colour.RED;
             default -> Colour.NONE;
           };
-      split(line.substring(2), room)
+      splitToWidth(line.substring(2), maxColumns)
           .forEach(part ->
-              rendered.add(
+              renderedLines.add(
                   new Line((indent + line.substring(0, 2) + part).stripTrailing(), colour)));
     }
-    return rendered;
+    return renderedLines;
   }
 
-  private static List<String> split(String text, int columns) {
+  private static List<String> splitToWidth(String text, int columns) {
     List<String> parts = new ArrayList<>();
     StringBuilder part = new StringBuilder();
-    int used = 0;
+    int usedColumns = 0;
     for (int character : text.codePoints().toArray()) {
       // Count a non-ASCII character as two columns, because a terminal may display it that wide.
       int width = character < 128 ? 1 : 2;
-      if (used + width > columns) {
+      if (usedColumns + width > columns) {
         parts.add(part.toString());
         part.setLength(0);
-        used = 0;
+        usedColumns = 0;
       }
       part.appendCodePoint(character);
-      used += width;
+      usedColumns += width;
     }
     parts.add(part.toString());
     return parts;

@@ -29,7 +29,7 @@ final class PolicyFormatter {
   private final List<Rule> rules = new ArrayList<>();
   private final StringBuilder line = new StringBuilder();
   private final String policy;
-  private int start;
+  private int ruleStart;
 
   private PolicyFormatter(String policy) {
     this.policy = policy;
@@ -39,12 +39,12 @@ final class PolicyFormatter {
    * Splits a policy into rules. Returns nothing if the policy has a heredoc, an interpolation or an
    * unterminated string or comment, because whitespace may be significant there.
    */
-  static Optional<List<Rule>> of(String policy) {
+  static Optional<List<Rule>> splitIntoRules(String policy) {
     return policy.contains("${") ? Optional.empty() : new PolicyFormatter(policy).split();
   }
 
   /** Returns the start of a formatted rule, up to the end of its path. */
-  static Optional<String> pathOf(String rule) {
+  static Optional<String> prefixThroughPath(String rule) {
     Matcher path = PATH.matcher(rule);
     return path.lookingAt() ? Optional.of(path.group()) : Optional.empty();
   }
@@ -54,9 +54,9 @@ final class PolicyFormatter {
     // object.
     int ruleDepth = policy.stripLeading().startsWith("{") ? 2 : 0;
     int depth = 0;
-    String previous = "";
-    for (Matcher tokens = TOKEN.matcher(policy); tokens.find(); ) {
-      String token = tokens.group();
+    String previousToken = "";
+    for (Matcher tokenMatcher = TOKEN.matcher(policy); tokenMatcher.find(); ) {
+      String token = tokenMatcher.group();
       if (Set.of("\"", "<", "/").contains(token)) {
         return Optional.empty();
       }
@@ -64,34 +64,34 @@ final class PolicyFormatter {
         // Give each comment a line of its own. Inside a rule's line, it could be mistaken for part
         // of the rule, or seem to comment out the rest.
         rules.add(new Rule(token.strip(), token));
-        start = line.isEmpty() ? tokens.end() : start;
+        ruleStart = line.isEmpty() ? tokenMatcher.end() : ruleStart;
       } else if (token.equals(",") && line.isEmpty()) {
-        start = tokens.end();
+        ruleStart = tokenMatcher.end();
       } else {
-        append(previous, token);
+        append(previousToken, token);
         depth += token.equals("{") ? 1 : token.equals("}") ? -1 : 0;
         if (depth <= ruleDepth
-            && (token.equals("{") || token.equals("}") || previous.equals("="))) {
-          endLine(tokens.end());
+            && (token.equals("{") || token.equals("}") || previousToken.equals("="))) {
+          finishRule(tokenMatcher.end());
         }
-        previous = token;
+        previousToken = token;
       }
     }
-    endLine(policy.length());
+    finishRule(policy.length());
     return Optional.of(rules);
   }
 
-  private void append(String previous, String token) {
-    boolean isTight =
-        line.isEmpty() || previous.equals("[") || Set.of("]", ",", ":").contains(token);
-    line.append(isTight ? "" : " ").append(token);
+  private void append(String previousToken, String token) {
+    boolean omitsSpace =
+        line.isEmpty() || previousToken.equals("[") || Set.of("]", ",", ":").contains(token);
+    line.append(omitsSpace ? "" : " ").append(token);
   }
 
-  private void endLine(int end) {
+  private void finishRule(int end) {
     if (!line.isEmpty()) {
-      rules.add(new Rule(line.toString(), policy.substring(start, end).strip()));
+      rules.add(new Rule(line.toString(), policy.substring(ruleStart, end).strip()));
     }
     line.setLength(0);
-    start = end;
+    ruleStart = end;
   }
 }

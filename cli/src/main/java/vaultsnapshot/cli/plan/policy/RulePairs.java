@@ -25,17 +25,17 @@ final class RulePairs {
    * are replaced with their count. The limit exceeds the number of Vault's capabilities, so a list
    * of capabilities is always shown in full.
    */
-  private static final int MAX_VALUES = 10;
+  private static final int MAX_UNCHANGED_VALUES = 10;
 
-  private static final String STRING = "\"(?:\\\\.|[^\"\\\\])*+\"";
-  private static final Pattern VALUE = Pattern.compile(STRING + "|[\\w.+-]++");
+  private static final String STRING_REGEX = "\"(?:\\\\.|[^\"\\\\])*+\"";
+  private static final Pattern VALUE = Pattern.compile(STRING_REGEX + "|[\\w.+-]++");
 
   /**
    * Matches a bracketed list in a policy rule, and captures its contents. It also matches quoted
    * strings, so that brackets inside a string aren't mistaken for a list.
    */
-  private static final Pattern LIST =
-      Pattern.compile(STRING + "|\\[((?:" + STRING + "|[\\w.+, -])*+)]");
+  private static final Pattern LIST_OR_STRING =
+      Pattern.compile(STRING_REGEX + "|\\[((?:" + STRING_REGEX + "|[\\w.+, -])*+)]");
 
   private RulePairs() {}
 
@@ -44,59 +44,62 @@ final class RulePairs {
    * removed rule ({@code "- "}) is followed by the added rule ({@code "+ "}) for the same path, if
    * there is one.
    */
-  static List<String> of(List<String> removed, List<String> added) {
-    Map<String, Deque<Integer>> addedByPath = new HashMap<>();
-    for (int i = 0; i < added.size(); i++) {
-      Optional<String> path = PolicyFormatter.pathOf(added.get(i));
+  static List<String> pairedDiffLines(List<String> removedRules, List<String> addedRules) {
+    Map<String, Deque<Integer>> addedIndexesByPath = new HashMap<>();
+    for (int i = 0; i < addedRules.size(); i++) {
+      Optional<String> path = PolicyFormatter.prefixThroughPath(addedRules.get(i));
       if (path.isPresent()) {
-        addedByPath.computeIfAbsent(path.get(), _ -> new ArrayDeque<>()).add(i);
+        addedIndexesByPath.computeIfAbsent(path.get(), _ -> new ArrayDeque<>()).add(i);
       }
     }
     List<String> lines = new ArrayList<>();
-    BitSet paired = new BitSet();
-    for (String old : removed) {
-      Optional<Integer> partner =
-          PolicyFormatter.pathOf(old).map(addedByPath::get).map(Deque::poll);
-      if (partner.isPresent()) {
-        paired.set(partner.get());
-        String wanted = added.get(partner.get());
-        lines.add("- " + withoutCommonValues(old, wanted));
-        lines.add("+ " + withoutCommonValues(wanted, old));
+    BitSet pairedIndexes = new BitSet();
+    for (String oldRule : removedRules) {
+      Optional<Integer> partnerIndex =
+          PolicyFormatter.prefixThroughPath(oldRule).map(addedIndexesByPath::get).map(Deque::poll);
+      if (partnerIndex.isPresent()) {
+        pairedIndexes.set(partnerIndex.get());
+        String newRule = addedRules.get(partnerIndex.get());
+        lines.add("- " + withoutCommonValues(oldRule, newRule));
+        lines.add("+ " + withoutCommonValues(newRule, oldRule));
       } else {
-        lines.add("- " + old);
+        lines.add("- " + oldRule);
       }
     }
-    for (int i = paired.nextClearBit(0); i < added.size(); i = paired.nextClearBit(i + 1)) {
-      lines.add("+ " + added.get(i));
+    for (int i = pairedIndexes.nextClearBit(0);
+        i < addedRules.size();
+        i = pairedIndexes.nextClearBit(i + 1)) {
+      lines.add("+ " + addedRules.get(i));
     }
     return lines;
   }
 
-  private static String withoutCommonValues(String rule, String other) {
+  private static String withoutCommonValues(String rule, String otherRule) {
     // Show the rule in full if more than its lists has changed. The same values can then have a new
     // meaning, such as denied instead of allowed parameters.
-    if (!withEmptyLists(rule).equals(withEmptyLists(other))) {
+    if (!withEmptyLists(rule).equals(withEmptyLists(otherRule))) {
       return rule;
     }
-    Iterator<MatchResult> counterparts = LIST.matcher(other).results().iterator();
-    return LIST.matcher(rule)
-        .replaceAll(found -> Matcher.quoteReplacement(shorten(found, counterparts.next())));
+    Iterator<MatchResult> counterparts = LIST_OR_STRING.matcher(otherRule).results().iterator();
+    return LIST_OR_STRING
+        .matcher(rule)
+        .replaceAll(match -> Matcher.quoteReplacement(shorten(match, counterparts.next())));
   }
 
   private static String withEmptyLists(String rule) {
-    return LIST.matcher(rule).replaceAll(found -> found.group(1) == null ? "$0" : "[]");
+    return LIST_OR_STRING.matcher(rule).replaceAll(match -> match.group(1) == null ? "$0" : "[]");
   }
 
   private static String shorten(MatchResult list, MatchResult counterpart) {
     List<String> values = valuesOf(list);
-    Set<String> others = Set.copyOf(valuesOf(counterpart));
-    if (values.stream().distinct().filter(others::contains).count() <= MAX_VALUES) {
+    Set<String> otherValues = Set.copyOf(valuesOf(counterpart));
+    if (values.stream().distinct().filter(otherValues::contains).count() <= MAX_UNCHANGED_VALUES) {
       return list.group();
     }
-    List<String> shown = new ArrayList<>(values);
-    shown.removeIf(others::contains);
-    shown.add("(%d unchanged)".formatted(values.size() - shown.size()));
-    return "[" + String.join(", ", shown) + "]";
+    List<String> shownValues = new ArrayList<>(values);
+    shownValues.removeIf(otherValues::contains);
+    shownValues.add("(%d unchanged)".formatted(values.size() - shownValues.size()));
+    return "[" + String.join(", ", shownValues) + "]";
   }
 
   private static List<String> valuesOf(MatchResult list) {

@@ -18,13 +18,13 @@ public final class JsonFile {
    */
   public static void write(Path file, JsonObject document) throws ExplainedException {
     try {
-      Path temporary =
+      Path tempFile =
           Files.createTempFile(file.toAbsolutePath().resolveSibling(""), ".plan-", ".tmp");
       try {
-        Files.writeString(temporary, PlanJson.format(document));
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        Files.writeString(tempFile, PlanJson.format(document));
+        Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
       } finally {
-        Files.deleteIfExists(temporary);
+        Files.deleteIfExists(tempFile);
       }
     } catch (IOException failure) {
       throw new ExplainedException(

@@ -51,7 +51,7 @@ public record PlanFile(
     PlanReport report,
     Optional<RunResult> result,
     Optional<String> user,
-    Optional<Instant> time,
+    Optional<Instant> savedOrStartedAt,
     JsonObject json) {
   private static final int MAX_BYTES = 256 << 20;
 
@@ -62,7 +62,7 @@ public record PlanFile(
       List<String> excluded,
       Optional<PlanReport.Downtime> downtime) {
 
-    String source() {
+    String snapshotLocation() {
       return snapshots.isEmpty() ? "" : snapshots.getFirst().location();
     }
   }
@@ -70,24 +70,24 @@ public record PlanFile(
   /**
    * Reads and validates a file.
    *
-   * @param subject the option or command, such as {@code --plan}, that begins the error message if
-   *     the file is invalid
+   * @param errorPrefix the option or command, such as {@code --plan}, that begins the error message
+   *     if the file is invalid
    */
-  public static PlanFile read(Path file, String subject) throws InvalidInputException {
-    JsonObject json = parse(file, subject);
+  public static PlanFile read(Path file, String errorPrefix) throws InvalidInputException {
+    JsonObject json = readJson(file, errorPrefix);
     Optional<Long> version = Json.wholeNumber(json, "formatVersion");
     if (version.isPresent() && version.get() > PlanJson.FORMAT_WITH_SECRET_CHOICE) {
       throw invalidFileError(
-          subject,
+          errorPrefix,
           "%s was saved by a newer version of vault-snapshot. Use that version".formatted(file));
     }
     if (version.isEmpty() || !json.has("changes")) {
       throw invalidFileError(
-          subject,
+          errorPrefix,
           "%s is not a saved plan. Create one with 'recover' or 'undo' and --out FILE"
               .formatted(file));
     }
-    return parseOrRefuse(subject, () -> of(json));
+    return parseOrRefuse(errorPrefix, () -> of(json));
   }
 
   private static PlanFile of(JsonObject json) {
@@ -96,7 +96,7 @@ public record PlanFile(
       throw new JsonParseException("the snapshots don't fit the request");
     }
 
-    Plan plan = PlanReader.plan(json);
+    Plan plan = PlanReader.parsePlan(json);
     PlanReport report =
         new PlanReport(
             header.command(),
@@ -115,18 +115,19 @@ public record PlanFile(
             header.excluded().stream().map(FullPath::new).toList(),
             new Suggestions(
                 CommandRenderer.plain(header.cluster().namespace()),
-                header.source(),
+                header.snapshotLocation(),
                 Json.object(json, "request").map(request -> commandOf(header, request)),
-                plan.paths().sorted().toList(),
+                plan.changedAndFailedPaths().sorted().toList(),
                 /* canSuggestInteractiveUndo= */ false,
                 /* isOtherCluster= */ false));
-    Optional<JsonObject> run = json.has("request") ? Optional.empty() : Json.object(json, "result");
+    Optional<JsonObject> resultJson =
+        json.has("request") ? Optional.empty() : Json.object(json, "result");
     PlanFile file =
         new PlanFile(
             report,
-            run.map(PlanReader::result),
-            Json.text(run.orElse(json), run.isPresent() ? "user" : "savedBy"),
-            Json.text(run.orElse(json), run.isPresent() ? "startedAt" : "savedAt")
+            resultJson.map(PlanReader::parseResult),
+            Json.text(resultJson.orElse(json), resultJson.isPresent() ? "user" : "savedBy"),
+            Json.text(resultJson.orElse(json), resultJson.isPresent() ? "startedAt" : "savedAt")
                 .map(Instant::parse),
             json);
     // Render the file once and discard the output. A file that 'show' fails on can't have been
@@ -149,21 +150,24 @@ public record PlanFile(
   private static SuggestedCommand commandOf(Header header, JsonObject request) {
     List<String> snapshots =
         header.snapshots().stream().map(PlanReport.Snapshot::location).toList();
-    Set<FullPath> leftOut =
+    Set<FullPath> leftOutPaths =
         header.excluded().stream()
             .map(FullPath::new)
             .collect(Collectors.toCollection(HashSet::new));
-    Json.texts(request, "exclude").forEach(typed -> leftOut.remove(new FullPath(typed)));
+    Json.texts(request, "exclude")
+        .forEach(excludeArgument -> leftOutPaths.remove(new FullPath(excludeArgument)));
     return switch (header.command()) {
       case RECOVER ->
           SuggestedRecover.of(
-              RecordJson.read(request, RecoverArguments.class), header.source(), leftOut);
+              RecordJson.read(request, RecoverArguments.class),
+              header.snapshotLocation(),
+              leftOutPaths);
       case UNDO ->
           SuggestedUndo.of(
               RecordJson.read(request, UndoArguments.class),
               snapshots.getFirst(),
               snapshots.stream().skip(1).findFirst(),
-              Exclusions.of(Set.of(), leftOut));
+              Exclusions.of(Set.of(), leftOutPaths));
     };
   }
 
@@ -171,112 +175,116 @@ public record PlanFile(
    * Returns the command's arguments that a saved plan stores, parsed in the same way as for {@code
    * --plan}. Returns nothing if the file isn't a saved plan.
    */
-  public <T extends Record> Optional<T> request(Class<T> type, String subject)
+  public <T extends Record> Optional<T> parseRequest(Class<T> type, String errorPrefix)
       throws InvalidInputException {
     return parseOrRefuse(
-        subject, () -> Json.object(json, "request").map(request -> RecordJson.read(request, type)));
+        errorPrefix,
+        () -> Json.object(json, "request").map(request -> RecordJson.read(request, type)));
   }
 
   public List<Line> render(Layout layout, Instant now) {
     List<Line> lines = new ArrayList<>(savedByLines(layout, now));
-    lines.addAll(new PlanRenderer(report, layout, now).withAllDetails());
-    lines.addAll(outcome(layout, true));
+    lines.addAll(new PlanRenderer(report, layout, now).renderAllDetails());
+    lines.addAll(resultLines(layout, true));
     return lines;
   }
 
   /**
-   * Returns an overview that fits on one screen: the lines in {@code first}, followed by the plan,
-   * shortened as at the approval prompt, and any result.
+   * Returns an overview that fits on one screen: the lines in {@code leadingLines}, followed by the
+   * plan, shortened as at the approval prompt, and any result.
    */
-  public List<Line> overview(List<Line> first, Layout layout, Instant now) {
-    List<Line> lines = new ArrayList<>(first);
+  public List<Line> renderOverview(List<Line> leadingLines, Layout layout, Instant now) {
+    List<Line> lines = new ArrayList<>(leadingLines);
     lines.addAll(savedByLines(layout, now));
-    List<Line> outcome = outcome(layout, false);
-    int rows = layout.window().rows() - Line.height(lines, layout) - Line.height(outcome, layout);
-    Layout rest = new Layout(layout.width(), new Layout.Window(rows, layout.window().columns()));
-    lines.addAll(new PlanRenderer(report, rest, now).folded("press Enter"));
-    lines.addAll(outcome);
+    List<Line> resultLines = resultLines(layout, false);
+    int rows =
+        layout.window().rows() - Line.height(lines, layout) - Line.height(resultLines, layout);
+    Layout remainingLayout =
+        new Layout(layout.width(), new Layout.Window(rows, layout.window().columns()));
+    lines.addAll(new PlanRenderer(report, remainingLayout, now).renderFolded("press Enter"));
+    lines.addAll(resultLines);
     return lines;
   }
 
   private List<Line> savedByLines(Layout layout, Instant now) {
     List<Line> lines = new ArrayList<>();
-    time.ifPresent(at ->
+    savedOrStartedAt.ifPresent(instant ->
         lines.addAll(
             Line.wrap(
                 "",
                 "%s %s%s"
                     .formatted(
                         result.isPresent() ? "Started: " : "Saved:   ",
-                        Times.withAge(at, now),
-                        user.map(name -> ", by " + SafeText.word(name)).orElse("")),
+                        Times.formatWithAge(instant, now),
+                        user.map(name -> ", by " + SafeText.quote(name)).orElse("")),
                 Layout.Colour.NONE,
                 layout)));
     return lines;
   }
 
-  private List<Line> outcome(Layout layout, boolean listsAll) {
+  private List<Line> resultLines(Layout layout, boolean listsAll) {
     List<Line> lines = new ArrayList<>();
-    result.ifPresent(end -> {
-      ResultRenderer renderer = new ResultRenderer(report, end, layout, listsAll);
-      boolean wasKilled = end.equals(RunResult.of(RunResult.Status.UNFINISHED));
+    result.ifPresent(runResult -> {
+      ResultRenderer renderer = new ResultRenderer(report, runResult, layout, listsAll);
+      boolean wasKilled = runResult.equals(RunResult.of(RunResult.Status.UNFINISHED));
       lines.add(Line.EMPTY);
       lines.add(
           new Line(
               "Result: "
-                  + RecordJson.jsonName(end.status())
+                  + RecordJson.jsonName(runResult.status())
                   + (wasKilled ? ". Any part of the plan may have been written." : ""),
               Layout.Colour.BOLD));
-      lines.addAll(renderer.summary());
-      lines.addAll(renderer.failures());
+      lines.addAll(renderer.summaryLines());
+      lines.addAll(renderer.failureLines());
     });
     return lines;
   }
 
-  static JsonObject parse(Path file, String subject) throws InvalidInputException {
+  static JsonObject readJson(Path file, String errorPrefix) throws InvalidInputException {
     byte[] bytes;
     try (InputStream in = Files.newInputStream(file)) {
       bytes = in.readNBytes(MAX_BYTES + 1);
     } catch (IOException unreadable) {
-      throw invalidFileError(subject, "%s doesn't exist or can't be read".formatted(file));
+      throw invalidFileError(errorPrefix, "%s doesn't exist or can't be read".formatted(file));
     }
     if (bytes.length > MAX_BYTES) {
       throw invalidFileError(
-          subject,
+          errorPrefix,
           "%s is larger than %d MiB. Save several smaller plans, each for some of the paths"
               .formatted(file, MAX_BYTES >> 20));
     }
     String text = TextDecoder.decode(bytes);
     if (!TextDecoder.isValid(bytes)) {
       throw invalidFileError(
-          subject,
+          errorPrefix,
           "%s is not UTF-8 text. Copy the original file, or create a new plan with --out"
               .formatted(file));
     }
     return Json.parseObject(text)
         .orElseThrow(() ->
             invalidFileError(
-                subject,
+                errorPrefix,
                 "%s is truncated or is not valid JSON. Copy it again, or create a new plan with --out"
                     .formatted(file)));
   }
 
-  static <T> T parseOrRefuse(String subject, Supplier<T> reader) throws InvalidInputException {
+  static <T> T parseOrRefuse(String errorPrefix, Supplier<T> reader) throws InvalidInputException {
     try {
       return reader.get();
-    } catch (Note.InvalidArgument wrong) {
-      throw invalidFileError(subject, wrong.getMessage() + ". Create a new plan with --out");
+    } catch (Note.InvalidArgument parseFailure) {
+      throw invalidFileError(
+          errorPrefix, parseFailure.getMessage() + ". Create a new plan with --out");
     } catch (JsonParseException
         | DateTimeException
         | ArithmeticException
-        | UnsupportedOperationException wrong) {
+        | UnsupportedOperationException parseFailure) {
       throw invalidFileError(
-          subject, "a field in the file is missing or invalid. Create a new plan with --out");
+          errorPrefix, "a field in the file is missing or invalid. Create a new plan with --out");
     }
   }
 
-  static InvalidInputException invalidFileError(String subject, String problem) {
-    return new InvalidInputException(subject, problem + ". Nothing was changed.");
+  static InvalidInputException invalidFileError(String errorPrefix, String problem) {
+    return new InvalidInputException(errorPrefix, problem + ". Nothing was changed.");
   }
 
   @Override

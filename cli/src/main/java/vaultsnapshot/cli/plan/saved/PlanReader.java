@@ -32,7 +32,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * is left out of the plan, so that it doesn't count as reviewed.
  */
 public final class PlanReader {
-  private static final Map<String, Note.Code> CODES =
+  private static final Map<String, Note.Code> CODES_BY_JSON_NAME =
       Stream.of(Note.Code.class.getPermittedSubclasses())
           .flatMap(type -> Stream.of(type.getEnumConstants()))
           .map(Note.Code.class::cast)
@@ -91,43 +91,44 @@ public final class PlanReader {
    *
    * @throws JsonParseException if a field is missing or invalid
    */
-  static Plan plan(JsonObject json) {
+  static Plan parsePlan(JsonObject json) {
     Document document = RecordJson.read(json, Document.class);
     return new Plan(
-        document.changes().stream().map(PlanReader::change).toList(),
-        skips(document.skipped()),
-        notices(document.notices()),
+        document.changes().stream().map(PlanReader::parseChange).toList(),
+        parseSkips(document.skipped()),
+        parseNotices(document.notices()),
         document.unchanged().orElse(0));
   }
 
-  static RunResult result(JsonObject json) {
+  static RunResult parseResult(JsonObject json) {
     Result result = RecordJson.read(json, Result.class);
     return new RunResult(
         result.status(),
         result.written().stream().map(FullPath::new).toList(),
-        skips(result.remaining()),
-        notices(result.notices()));
+        parseSkips(result.remaining()),
+        parseNotices(result.notices()));
   }
 
   /**
    * Parses plan-wide notices, and rejects any other kind of note. Notices are printed without
    * indentation, so an error note's free text could otherwise imitate lines of the plan.
    */
-  private static List<Note> notices(List<NoteJson> entries) {
-    List<Note> notes = notes(entries);
+  private static List<Note> parseNotices(List<NoteJson> entries) {
+    List<Note> notes = parseNotes(entries);
     if (!notes.stream()
-        .allMatch(note -> note.code() instanceof PlanNotice || SnapshotWarning.isCodeOf(note))) {
+        .allMatch(
+            note -> note.code() instanceof PlanNotice || SnapshotWarning.isSnapshotWarning(note))) {
       throw new JsonParseException("a notice has the code of another kind of note");
     }
     return notes;
   }
 
-  private static PlannedChange change(Change change) {
+  private static PlannedChange parseChange(Change change) {
     return new PlannedChange(
             new FullPath(change.path()),
             change.action(),
-            fields(change.fields()),
-            notes(change.notes()).stream()
+            parseUntamperedFields(change.fields()),
+            parseNotes(change.notes()).stream()
                 .filter(note ->
                     change.irreversible()
                         || !(note.code() instanceof SideEffect effect && effect.isIrreversible()))
@@ -140,28 +141,30 @@ public final class PlanReader {
                 ? new WriteTimes(change.writtenAt(), false)
                 : new WriteTimes(change.writtenOutside(), true),
             0)
-        .withDiffFromReplacedItem(change.comparedWithCurrent().map(PlanReader::fields));
+        .withDiffFromReplacedItem(
+            change.comparedWithCurrent().map(PlanReader::parseUntamperedFields));
   }
 
-  private static List<Skip> skips(List<Skipped> entries) {
-    return Skip.join(
+  private static List<Skip> parseSkips(List<Skipped> entries) {
+    return Skip.sortAndMerge(
         entries.stream()
             .map(entry ->
                 new Skip(
                     new FullPath(entry.path()),
                     entry.category(),
-                    List.of(note(new NoteJson(entry.reason(), entry.paths(), entry.values()))),
-                    fields(entry.fields())))
+                    List.of(parseNote(new NoteJson(entry.reason(), entry.paths(), entry.values()))),
+                    parseUntamperedFields(entry.fields())))
             .toList());
   }
 
-  private static List<FieldDiff> fields(List<JsonObject> entries) {
+  private static List<FieldDiff> parseUntamperedFields(List<JsonObject> entries) {
     return entries.stream()
-        .flatMap(json -> Stream.of(field(json)).filter(field -> PlanJson.field(field).equals(json)))
+        .flatMap(json ->
+            Stream.of(parseField(json)).filter(field -> PlanJson.fieldJson(field).equals(json)))
         .toList();
   }
 
-  public static FieldDiff field(JsonObject json) {
+  public static FieldDiff parseField(JsonObject json) {
     if (json.has("sensitive")) {
       return RecordJson.read(json, FieldDiff.Sensitive.class);
     }
@@ -173,12 +176,12 @@ public final class PlanReader {
         : RecordJson.read(json, FieldDiff.Value.class);
   }
 
-  private static List<Note> notes(List<NoteJson> entries) {
-    return entries.stream().map(PlanReader::note).toList();
+  private static List<Note> parseNotes(List<NoteJson> entries) {
+    return entries.stream().map(PlanReader::parseNote).toList();
   }
 
-  private static Note note(NoteJson entry) {
-    Note.Code code = CODES.get(entry.code());
+  private static Note parseNote(NoteJson entry) {
+    Note.Code code = CODES_BY_JSON_NAME.get(entry.code());
     if (code == null) {
       throw new JsonParseException("a note has an unknown code");
     }

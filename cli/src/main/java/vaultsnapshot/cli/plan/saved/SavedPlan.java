@@ -32,13 +32,13 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *     plan
  */
 public record SavedPlan(
-    PlanReport.Operation command,
+    PlanReport.Operation operation,
     PlanReport.Cluster cluster,
     List<PlanReport.Snapshot> snapshots,
-    ApprovedPlan approved,
+    ApprovedPlan approvedPlan,
     JsonObject request) {
 
-  private static final String OPTION = "--plan";
+  private static final String PLAN_OPTION = "--plan";
 
   private record Macs(List<Mac> changes, Optional<String> excludedMac) {}
 
@@ -48,13 +48,13 @@ public record SavedPlan(
       Path file, PlanReport report, JsonObject request, PlanMacs macs, Instant now)
       throws ExplainedException {
     requireWritable(file);
-    JsonObject json = new PlanJson(report).plan();
+    JsonObject json = new PlanJson(report).planDocument();
     Iterator<PlannedChange> changes = report.plan().changes().iterator();
     for (JsonObject entry : Json.objects(json, "changes")) {
       PlannedChange change = changes.next();
-      entry.addProperty("mac", macs.ofChange(change));
+      entry.addProperty("mac", macs.macOfChange(change));
     }
-    json.addProperty("excludedMac", macs.ofExclusions(report.excluded()));
+    json.addProperty("excludedMac", macs.macOfExclusions(report.excludedPaths()));
     json.addProperty("savedBy", System.getProperty("user.name", ""));
     json.addProperty("savedAt", now.truncatedTo(ChronoUnit.SECONDS).toString());
     json.add("request", request);
@@ -86,37 +86,38 @@ public record SavedPlan(
 
   private static boolean isPlan(Path file) {
     try {
-      return PlanFile.parse(file, OPTION).has("request");
-    } catch (InvalidInputException other) {
+      return PlanFile.readJson(file, PLAN_OPTION).has("request");
+    } catch (InvalidInputException notAPlan) {
       return false;
     }
   }
 
-  public static SavedPlan read(Path file, PlanReport.Operation expected)
+  public static SavedPlan read(Path file, PlanReport.Operation expectedOperation)
       throws InvalidInputException {
-    PlanFile content = PlanFile.read(file, OPTION);
-    if (!content.json().has("request")) {
+    PlanFile planFile = PlanFile.read(file, PLAN_OPTION);
+    if (!planFile.json().has("request")) {
       throw invalidFileError(
           "%s is not a saved plan. Create one with --out FILE; the output of --json can't be applied"
               .formatted(file));
     }
-    SavedPlan saved = PlanFile.parseOrRefuse(OPTION, () -> of(content.report(), content.json()));
-    if (saved.command != expected) {
+    SavedPlan savedPlan =
+        PlanFile.parseOrRefuse(PLAN_OPTION, () -> of(planFile.report(), planFile.json()));
+    if (savedPlan.operation != expectedOperation) {
       throw invalidFileError(
           "%s is a plan for '%s'. Apply it with that command"
-              .formatted(file, RecordJson.jsonName(saved.command)));
+              .formatted(file, RecordJson.jsonName(savedPlan.operation)));
     }
 
-    return saved;
+    return savedPlan;
   }
 
   private static SavedPlan of(PlanReport report, JsonObject json) {
-    Macs stored = RecordJson.read(json, Macs.class);
+    Macs storedMacs = RecordJson.read(json, Macs.class);
     JsonObject request =
         Json.object(json, "request")
             .orElseThrow(() -> new JsonParseException("the request is invalid"));
     Map<FullPath, String> macs = new HashMap<>();
-    for (Mac change : stored.changes()) {
+    for (Mac change : storedMacs.changes()) {
       if (macs.put(new FullPath(change.path()), change.mac()) != null) {
         throw new JsonParseException("a path has two changes");
       }
@@ -128,18 +129,18 @@ public record SavedPlan(
         new ApprovedPlan(
             report.plan(),
             macs,
-            Set.copyOf(report.excluded()),
-            paths(Json.texts(request, "exclude")),
-            stored.excludedMac()),
+            Set.copyOf(report.excludedPaths()),
+            toFullPaths(Json.texts(request, "exclude")),
+            storedMacs.excludedMac()),
         request);
   }
 
-  private static Set<FullPath> paths(List<String> texts) {
+  private static Set<FullPath> toFullPaths(List<String> texts) {
     return texts.stream().map(FullPath::new).collect(Collectors.toSet());
   }
 
-  public <T extends Record> T request(Class<T> type) throws InvalidInputException {
-    return PlanFile.parseOrRefuse(OPTION, () -> RecordJson.read(request, type));
+  public <T extends Record> T parseRequest(Class<T> type) throws InvalidInputException {
+    return PlanFile.parseOrRefuse(PLAN_OPTION, () -> RecordJson.read(request, type));
   }
 
   /**
@@ -155,15 +156,15 @@ public record SavedPlan(
       throw invalidFileError(
           "the plan is for another cluster: %s (ID %s). VAULT_ADDR points to %s (ID %s). Check VAULT_ADDR"
               .formatted(
-                  SafeText.word(cluster.address()),
-                  SafeText.word(cluster.id()),
+                  SafeText.quote(cluster.address()),
+                  SafeText.quote(cluster.id()),
                   actual.address(),
-                  SafeText.word(actual.id())));
+                  SafeText.quote(actual.id())));
     }
     if (!cluster.namespace().equals(actual.namespace())) {
       throw invalidFileError(
           "the plan is for another namespace. Set VAULT_NAMESPACE="
-              + SafeText.word(cluster.namespace())
+              + SafeText.quote(cluster.namespace())
               + ", and BAO_NAMESPACE too if you use it");
     }
   }
@@ -173,13 +174,13 @@ public record SavedPlan(
       if (!actual.get(i).sha256().equals(snapshots.get(i).sha256())) {
         throw invalidFileError(
             "%s is not the snapshot that the plan was made from: its SHA-256 differs. Create a new plan with --out"
-                .formatted(SafeText.word(actual.get(i).location())));
+                .formatted(SafeText.quote(actual.get(i).location())));
       }
     }
   }
 
   private static InvalidInputException invalidFileError(String problem) {
-    return PlanFile.invalidFileError(OPTION, problem);
+    return PlanFile.invalidFileError(PLAN_OPTION, problem);
   }
 
   @Override

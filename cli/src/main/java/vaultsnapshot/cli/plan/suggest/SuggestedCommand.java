@@ -33,13 +33,13 @@ public sealed interface SuggestedCommand extends CliCommand
   /**
    * Returns the argument that selects the snapshot to recover from, which for {@code undo} is FROM.
    */
-  String snapshot();
+  String snapshotArgument();
 
   /** Returns the same command with more options. */
-  Optional<SuggestedCommand> withFlags(Flag... more);
+  Optional<SuggestedCommand> withAddedFlags(Flag... additions);
 
   /** Returns the same command with more exclusions. */
-  Optional<SuggestedCommand> excluding(List<FullPath> more);
+  Optional<SuggestedCommand> excluding(List<FullPath> additions);
 
   /** Returns a {@code recover} command for only these paths, which are paths in the snapshot. */
   Optional<SuggestedCommand> recoverSnapshotPaths(List<FullPath> paths, Flag... flags);
@@ -53,11 +53,11 @@ public sealed interface SuggestedCommand extends CliCommand
   }
 
   /**
-   * Returns a command that recovers the {@code missing} paths. If possible, this is the same
+   * Returns a command that recovers the {@code missingPaths} paths. If possible, this is the same
    * command with those paths added. Otherwise, it recovers only those paths.
    */
-  default Optional<SuggestedCommand> including(List<FullPath> missing) {
-    return recoverSnapshotPaths(missing);
+  default Optional<SuggestedCommand> including(List<FullPath> missingPaths) {
+    return recoverSnapshotPaths(missingPaths);
   }
 
   /**

@@ -18,68 +18,71 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * The sentence ends with a {@link SuggestedCommand} if one is known to work. Otherwise, it only
  * names the options and the snapshot.
  *
- * @param snapshot the argument that selects the snapshot to recover from
+ * @param snapshotArgument the argument that selects the snapshot to recover from
  * @param runningCommand the command that made the plan. It is empty when {@code show} prints the
  *     JSON record of a run, which doesn't store the command
- * @param differing the sorted paths that differ between the FROM snapshot of {@code undo} and the
- *     running cluster. The suggested command for one conflicting path uses them to avoid reverting
- *     the paths below it
+ * @param differingPaths the sorted paths that differ between the FROM snapshot of {@code undo} and
+ *     the running cluster. The suggested command for one conflicting path uses them to avoid
+ *     reverting the paths below it
  * @param canSuggestInteractiveUndo whether {@code undo} without times can be suggested. It lets the
  *     user pick an interval, which needs a terminal and snapshots in the S3 bucket
  * @param isOtherCluster whether another cluster took the snapshot, so that no pause or undo can use
  *     it
  */
 public record Suggestions(
-    CommandRenderer commands,
-    String snapshot,
+    CommandRenderer commandRenderer,
+    String snapshotArgument,
     Optional<SuggestedCommand> runningCommand,
-    List<FullPath> differing,
+    List<FullPath> differingPaths,
     boolean canSuggestInteractiveUndo,
     boolean isOtherCluster) {
-  private static final String ONLY_IN_OWN_CLUSTER =
+  private static final String NEEDS_SOURCE_CLUSTER_ADVICE =
       "VAULT_ADDR must point to the cluster that took the snapshot.";
 
   public static Suggestions of(
-      CommandRenderer commands,
-      SuggestedCommand run,
-      List<FullPath> differing,
+      CommandRenderer commandRenderer,
+      SuggestedCommand command,
+      List<FullPath> differingPaths,
       boolean canSuggestInteractiveUndo) {
     return new Suggestions(
-        commands,
-        run.snapshot(),
-        Optional.of(run),
-        differing,
+        commandRenderer,
+        command.snapshotArgument(),
+        Optional.of(command),
+        differingPaths,
         canSuggestInteractiveUndo,
         /* isOtherCluster= */ false);
   }
 
   public Suggestions inOtherCluster() {
     return new Suggestions(
-        commands,
-        snapshot,
+        commandRenderer,
+        snapshotArgument,
         runningCommand,
-        differing,
+        differingPaths,
         /* canSuggestInteractiveUndo= */ false,
         /* isOtherCluster= */ true);
   }
 
-  private boolean cannotWorkHere(Flag... flags) {
+  private boolean needsSourceCluster(Flag... flags) {
     return isOtherCluster
         && Stream.of(flags).anyMatch(flag -> flag == Flag.WHOLE || flag == Flag.EXACT);
   }
 
-  public String path(FullPath path) {
-    return commands.path(path);
+  public String quotedPath(FullPath path) {
+    return commandRenderer.quotedPath(path);
   }
 
   /** Returns the option repeated for each path, as in "--exclude a --exclude b". */
   public String repeatOption(String option, Collection<FullPath> paths) {
-    return paths.stream().map(path -> option + " " + path(path)).collect(Collectors.joining(" "));
+    return paths.stream()
+        .map(path -> option + " " + quotedPath(path))
+        .collect(Collectors.joining(" "));
   }
 
   /** Derives a command from the running one, and renders it. */
-  public Optional<String> command(Function<SuggestedCommand, Optional<SuggestedCommand>> derive) {
-    return runningCommand.flatMap(derive).flatMap(commands::render);
+  public Optional<String> renderDerivedCommand(
+      Function<SuggestedCommand, Optional<SuggestedCommand>> derivation) {
+    return runningCommand.flatMap(derivation).flatMap(commandRenderer::render);
   }
 
   private Optional<SuggestedUndo> asUndo() {
@@ -94,7 +97,9 @@ public record Suggestions(
 
   /** Returns whether the command chooses fields or a live version of a KV secret. */
   public boolean hasSecretChoice() {
-    return asRecover().filter(running -> running.choice().hasFieldsOrLiveVersion()).isPresent();
+    return asRecover()
+        .filter(command -> command.secretChoice().hasFieldsOrLiveVersion())
+        .isPresent();
   }
 
   /** Returns whether the command has {@code --to}, or chooses fields or any version. */
@@ -106,12 +111,12 @@ public record Suggestions(
     return asRecover().filter(SuggestedRecover::hasOtherTarget).isPresent();
   }
 
-  private static String options(Flag... flags) {
+  private static String formatFlags(Flag... flags) {
     return Stream.of(flags).map(flag -> flag.option() + " ").collect(Collectors.joining());
   }
 
   public String snapshotOption() {
-    return "--snapshot " + SafeText.word(snapshot);
+    return "--snapshot " + SafeText.quote(snapshotArgument);
   }
 
   /**
@@ -119,7 +124,7 @@ public record Suggestions(
    * because the command as typed would start at another one after a search or a new backup.
    */
   public String retryAdvice() {
-    return command(SuggestedCommand::withFlags)
+    return renderDerivedCommand(SuggestedCommand::withAddedFlags)
         .map("run:"::concat)
         // The command's other paths may have been recovered from a newer snapshot.
         .orElseGet(() ->
@@ -135,39 +140,41 @@ public record Suggestions(
   public String addOptionAdvice(Flag flag) {
     return "add "
         + flag.option()
-        + command(running -> running.withFlags(flag))
+        + renderDerivedCommand(command -> command.withAddedFlags(flag))
             .map(":"::concat)
             .orElse(asRecover().isPresent() ? " " + snapshotOption() : ".");
   }
 
   /**
-   * Returns the end of a sentence that suggests a {@code recover} command, which {@code derive}
+   * Returns the end of a sentence that suggests a {@code recover} command, which {@code derivation}
    * builds from the running command.
    *
    * @param flags the options that the suggested command needs. If no command can be derived, the
    *     sentence names them instead
    */
   public String recoverAdvice(
-      Function<SuggestedCommand, Optional<SuggestedCommand>> derive, Flag... flags) {
-    if (cannotWorkHere(flags)) {
-      return ONLY_IN_OWN_CLUSTER;
+      Function<SuggestedCommand, Optional<SuggestedCommand>> derivation, Flag... flags) {
+    if (needsSourceCluster(flags)) {
+      return NEEDS_SOURCE_CLUSTER_ADVICE;
     }
     if (hasOtherTarget() && !Stream.of(flags).allMatch(Flag.OVERWRITE::equals)) {
       return "you need %sinstead of --to, which writes to the original path."
-          .formatted(options(flags));
+          .formatted(formatFlags(flags));
     }
-    return command(derive)
+    return renderDerivedCommand(derivation)
         .map("run:"::concat)
         .orElseGet(() ->
             "run 'recover' for only that path, with %s%s%s"
-                .formatted(hasOtherTarget() ? "--to and " : "", options(flags), snapshotOption()));
+                .formatted(
+                    hasOtherTarget() ? "--to and " : "", formatFlags(flags), snapshotOption()));
   }
 
   /** Returns the end of a sentence that says how to recover a whole mount at another path. */
   public String recoverMountElsewhereAdvice(FullPath mount, FullPath target) {
     return asRecover()
-        .filter(running -> running.exclusions().equals(Exclusions.NONE))
-        .flatMap(_ -> commands.render(SuggestedRecover.toOtherTarget(snapshot, mount, target)))
+        .filter(command -> command.exclusions().equals(Exclusions.NONE))
+        .flatMap(_ ->
+            commandRenderer.render(SuggestedRecover.toOtherTarget(snapshotArgument, mount, target)))
         .map("run:"::concat)
         .orElse("run 'recover' for the mount with --to NEW_PATH " + snapshotOption());
   }
@@ -177,27 +184,27 @@ public record Suggestions(
    * wouldn't offer the choice of fields.
    */
   public Optional<String> plainRecoverCommand(FullPath secret) {
-    return command(running ->
-        running
+    return renderDerivedCommand(command ->
+        command
             .recoverItems(List.of(secret))
             .map(SuggestedRecover.class::cast)
             .map(SuggestedRecover::withoutOptions));
   }
 
   public String recoverItemsAdvice(List<FullPath> items, Flag... flags) {
-    return recoverAdvice(running -> running.recoverItems(items, flags), flags);
+    return recoverAdvice(command -> command.recoverItems(items, flags), flags);
   }
 
   /**
    * Returns the end of a sentence that says how to recover the items from the snapshot {@code
-   * other} instead of the plan's snapshot.
+   * otherSnapshot} instead of the plan's snapshot.
    */
-  public String recoverFromAdvice(String other, List<FullPath> items) {
+  public String recoverFromSnapshotAdvice(String otherSnapshot, List<FullPath> items) {
     return new Suggestions(
-            commands,
-            other,
-            asRecover().map(running -> running.withSnapshot(other)),
-            differing,
+            commandRenderer,
+            otherSnapshot,
+            asRecover().map(command -> command.withSnapshot(otherSnapshot)),
+            differingPaths,
             canSuggestInteractiveUndo,
             isOtherCluster)
         .recoverItemsAdvice(items);
@@ -209,7 +216,7 @@ public record Suggestions(
    */
   public String oldCredentialsAdvice(List<FullPath> paths) {
     return asUndo().isPresent()
-        ? undoAdvice(paths, running -> running.withOldCredentials(paths))
+        ? undoAdvice(paths, command -> command.withOldCredentials(paths))
         : recoverItemsAdvice(paths, Flag.OVERWRITE, Flag.OLD_CREDENTIALS);
   }
 
@@ -218,38 +225,40 @@ public record Suggestions(
    * so that one pause reverts the credentials along with everything else. Returns nothing for
    * {@code recover}, which needs a separate run for them.
    */
-  public Optional<String> undoWithOldCredentials(List<FullPath> paths) {
+  public Optional<String> oldCredentialsUndoCommand(List<FullPath> paths) {
     return asUndo()
-        .flatMap(running -> running.withOldCredentials(paths).withFlags())
-        .flatMap(commands::render);
+        .flatMap(command -> command.withOldCredentials(paths).withAddedFlags())
+        .flatMap(commandRenderer::render);
   }
 
   /**
    * Returns the end of a sentence that suggests an {@code undo} of only these paths.
    *
-   * @param change the adjustment to make to the running command first, such as selecting another
-   *     period
+   * @param adjustment the adjustment to make to the running command first, such as selecting
+   *     another period
    */
-  public String undoAdvice(List<FullPath> paths, UnaryOperator<SuggestedUndo> change) {
-    Optional<SuggestedUndo> changed = asUndo().map(change);
-    return changed
-        .flatMap(running -> running.limitedTo(paths, this::hasChangesBelow))
-        .flatMap(commands::render)
+  public String undoAdvice(List<FullPath> paths, UnaryOperator<SuggestedUndo> adjustment) {
+    Optional<SuggestedUndo> adjustedUndo = asUndo().map(adjustment);
+    return adjustedUndo
+        .flatMap(command -> command.limitedTo(paths, this::hasChangesBelow))
+        .flatMap(commandRenderer::render)
         .map("run:"::concat)
         .orElseGet(() ->
             "run 'undo' from %s, with a --paths file that lists only that path%s."
                 .formatted(
-                    SafeText.word(changed.map(SuggestedUndo::snapshot).orElse(snapshot)),
-                    changed
-                            .filter(
-                                running -> !Collections.disjoint(running.oldCredentials(), paths))
+                    SafeText.quote(
+                        adjustedUndo.map(SuggestedUndo::snapshotArgument).orElse(snapshotArgument)),
+                    adjustedUndo
+                            .filter(command ->
+                                !Collections.disjoint(command.oldCredentialPaths(), paths))
                             .isPresent()
                         ? ", and --old-credentials"
                         : ""));
   }
 
   public String undoUpToNowAdvice(List<FullPath> paths) {
-    return undoAdvice(paths, running -> running.between(running.snapshot(), Optional.empty()));
+    return undoAdvice(
+        paths, command -> command.withPeriod(command.snapshotArgument(), Optional.empty()));
   }
 
   /**
@@ -260,7 +269,7 @@ public record Suggestions(
     return asRecover()
         .filter(_ -> canSuggestInteractiveUndo)
         .flatMap(SuggestedRecover::interactiveUndo)
-        .flatMap(commands::render);
+        .flatMap(commandRenderer::render);
   }
 
   /**
@@ -269,20 +278,22 @@ public record Suggestions(
    */
   public String interactiveUndoAdvice(FullPath prefix) {
     if (isOtherCluster) {
-      return ONLY_IN_OWN_CLUSTER;
+      return NEEDS_SOURCE_CLUSTER_ADVICE;
     }
-    return commands
+    return commandRenderer
         .render(SuggestedUndo.of("", Optional.empty(), List.of(prefix)))
         .filter(_ -> canSuggestInteractiveUndo)
         .map("run:"::concat)
-        .orElse("run 'undo' with --path %s and a time before that change.".formatted(path(prefix)));
+        .orElse(
+            "run 'undo' with --path %s and a time before that change."
+                .formatted(quotedPath(prefix)));
   }
 
   public boolean hasChangesBelow(FullPath path) {
     FullPath prefix = path.asPrefix();
     // Find the first differing path below this one. No path contains a NUL character, so the binary
     // search always misses, and its insertion point is the index to check.
-    int next = -Collections.binarySearch(differing, prefix.resolve("\0")) - 1;
-    return next < differing.size() && prefix.contains(differing.get(next));
+    int nextIndex = -Collections.binarySearch(differingPaths, prefix.resolve("\0")) - 1;
+    return nextIndex < differingPaths.size() && prefix.contains(differingPaths.get(nextIndex));
   }
 }

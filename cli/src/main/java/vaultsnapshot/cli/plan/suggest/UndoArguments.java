@@ -52,10 +52,15 @@ public record UndoArguments(
 
   public UndoSelection toSelection(String namespace) {
     return new UndoSelection(
-        namespace, asSet(paths), asSet(lines), asSet(exclude), asSet(oldCredentials), Set.of());
+        namespace,
+        toFullPaths(paths),
+        toFullPaths(lines),
+        toFullPaths(exclude),
+        toFullPaths(oldCredentials),
+        Set.of());
   }
 
-  private static Set<FullPath> asSet(List<String> paths) {
+  private static Set<FullPath> toFullPaths(List<String> paths) {
     return paths.stream().map(FullPath::new).collect(Collectors.toSet());
   }
 }

@@ -33,13 +33,13 @@ final class FoldedSections {
 
   private final List<Section> sections;
   private final Layout layout;
-  private final int height;
+  private final int maxHeight;
 
   /** The groups of each section, in the order of {@link #sections}. */
-  private final List<List<RowGroup>> groups = new ArrayList<>();
+  private final List<List<RowGroup>> groupsBySection = new ArrayList<>();
 
   /** The current lines of each group. It starts with one, and grows while there is room. */
-  private final Map<RowGroup, List<Line>> shown = new HashMap<>();
+  private final Map<RowGroup, List<Line>> linesByGroup = new HashMap<>();
 
   /** The detail that each group has reached. A group that hasn't grown yet has no entry. */
   private final Map<RowGroup, Detail> detailByGroup = new HashMap<>();
@@ -47,78 +47,83 @@ final class FoldedSections {
   /** The footers that fit, by the index of their section. */
   private final Map<Integer, List<Line>> footers = new HashMap<>();
 
-  private FoldedSections(List<Section> sections, Layout layout, int height, int maxGroups) {
+  private FoldedSections(List<Section> sections, Layout layout, int maxHeight, int maxGroups) {
     this.sections = sections;
     this.layout = layout;
-    this.height = height;
+    this.maxHeight = maxHeight;
     for (Section section : sections) {
-      groups.add(
-          RowGrouping.of(
+      groupsBySection.add(
+          RowGrouping.groupRows(
               section.rows(), section.isRisky() ? maxGroups : Math.ceilDiv(maxGroups, 2)));
-      groups.getLast().forEach(group -> shown.put(group, group.cutTo(1, layout)));
+      groupsBySection
+          .getLast()
+          .forEach(group -> linesByGroup.put(group, group.renderTruncated(1, layout)));
     }
   }
 
   /**
-   * Renders the sections, shortened if necessary to fit {@code height} lines.
+   * Renders the sections, shortened if necessary to fit {@code maxHeight} lines.
    *
    * @param hint the text that says how to see everything, which is appended if the sections were
    *     shortened
    */
-  static List<Line> fit(List<Section> sections, Layout layout, int height, String hint) {
-    if (sections.stream().mapToInt(section -> section.rows().size()).sum() <= Math.max(height, 0)) {
-      List<Line> all = Section.unfolded(sections, layout);
-      if (all.isEmpty() || Line.height(all, layout) <= height) {
+  static List<Line> fit(List<Section> sections, Layout layout, int maxHeight, String hint) {
+    if (sections.stream().mapToInt(section -> section.rows().size()).sum()
+        <= Math.max(maxHeight, 0)) {
+      List<Line> all = Section.renderUnfolded(sections, layout);
+      if (all.isEmpty() || Line.height(all, layout) <= maxHeight) {
         return all;
       }
     }
     List<Line> hintLines = Line.wrap("", hint, Colour.NONE, layout);
-    FoldedSections folded = withMostGroupsThatFit(sections, layout, height - hintLines.size());
-    folded.useRoom();
-    return Stream.concat(folded.lines().stream(), hintLines.stream()).toList();
+    FoldedSections foldedSections =
+        withMostGroupsThatFit(sections, layout, maxHeight - hintLines.size());
+    foldedSections.distributeFreeLines();
+    return Stream.concat(foldedSections.lines().stream(), hintLines.stream()).toList();
   }
 
   /** Groups the rows as finely as the height allows, or as coarsely as possible if nothing fits. */
   private static FoldedSections withMostGroupsThatFit(
-      List<Section> sections, Layout layout, int height) {
+      List<Section> sections, Layout layout, int maxHeight) {
     for (int maxGroups = MAX_GROUPS; maxGroups > 0; maxGroups--) {
-      FoldedSections folded = new FoldedSections(sections, layout, height, maxGroups);
-      if (folded.room() >= 0) {
-        return folded;
+      FoldedSections foldedSections = new FoldedSections(sections, layout, maxHeight, maxGroups);
+      if (foldedSections.freeLines() >= 0) {
+        return foldedSections;
       }
     }
-    return new FoldedSections(sections, layout, height, 0);
+    return new FoldedSections(sections, layout, maxHeight, 0);
   }
 
   /**
    * Hands out the free lines. Each step takes what fits and leaves the rest to the next, so the
    * order of the steps is their priority.
    */
-  private void useRoom() {
-    List<RowGroup> risky = groupsSmallestFirst(Section::isRisky);
-    List<RowGroup> others = groupsSmallestFirst(section -> !section.isRisky());
-    List<RowGroup> all = Stream.concat(risky.stream(), others.stream()).toList();
+  private void distributeFreeLines() {
+    List<RowGroup> riskyGroups = groupsSmallestFirst(Section::isRisky);
+    List<RowGroup> otherGroups = groupsSmallestFirst(section -> !section.isRisky());
+    List<RowGroup> all = Stream.concat(riskyGroups.stream(), otherGroups.stream()).toList();
 
     // Small groups come first in every section, so that a bulk change can't hide a single one.
-    expand(only(all, FoldedSections::isTiny), Detail.SUMMARIES);
+    expand(filterGroups(all, FoldedSections::isTiny), Detail.SUMMARIES);
     showFooters();
-    expand(only(all, FoldedSections::isSmall), Detail.NAMES);
-    expand(only(all, FoldedSections::hasIndividualChanges), Detail.SUMMARIES);
+    expand(filterGroups(all, FoldedSections::isSmall), Detail.NAMES);
+    expand(filterGroups(all, FoldedSections::hasIndividualChanges), Detail.SUMMARIES);
 
     // Then the risky sections get as much detail as fits.
     expand(
-        only(risky, group -> hasIndividualChanges(group) || group.isPolicy()), Detail.EVERYTHING);
-    expand(risky, Detail.NAMES);
-    expand(risky, Detail.EVERYTHING);
-    showBeginnings(risky);
+        filterGroups(riskyGroups, group -> hasIndividualChanges(group) || group.isPolicy()),
+        Detail.EVERYTHING);
+    expand(riskyGroups, Detail.NAMES);
+    expand(riskyGroups, Detail.EVERYTHING);
+    showTruncatedGroups(riskyGroups);
 
     // The other sections get the rest. Once their items are named, a risky group that had room
     // only for its names gets a chance at summaries.
-    expand(others, Detail.NAMES);
-    expand(risky, Detail.SUMMARIES);
-    expand(others, Detail.SUMMARIES);
-    expand(others, Detail.EVERYTHING);
-    showBeginnings(others);
+    expand(otherGroups, Detail.NAMES);
+    expand(riskyGroups, Detail.SUMMARIES);
+    expand(otherGroups, Detail.SUMMARIES);
+    expand(otherGroups, Detail.EVERYTHING);
+    showTruncatedGroups(otherGroups);
   }
 
   private static boolean isTiny(RowGroup group) {
@@ -137,7 +142,8 @@ final class FoldedSections {
     return isTiny(group) || (isSmall(group) && !group.hasSameEdits());
   }
 
-  private static List<RowGroup> only(List<RowGroup> candidates, Predicate<RowGroup> isIncluded) {
+  private static List<RowGroup> filterGroups(
+      List<RowGroup> candidates, Predicate<RowGroup> isIncluded) {
     return candidates.stream().filter(isIncluded).toList();
   }
 
@@ -149,10 +155,11 @@ final class FoldedSections {
     for (int i = 0; i < sections.size(); i++) {
       Section section = sections.get(i);
       List<Line> footer = section.footer(layout);
-      if (Line.height(footer, layout) > Math.min(room(), MAX_FOOTER_ROWS) && !footer.isEmpty()) {
-        footer = section.reasonOnly().footer(layout);
+      if (Line.height(footer, layout) > Math.min(freeLines(), MAX_FOOTER_ROWS)
+          && !footer.isEmpty()) {
+        footer = section.withReasonOnly().footer(layout);
       }
-      if (Line.height(footer, layout) <= room()) {
+      if (Line.height(footer, layout) <= freeLines()) {
         footers.put(i, footer);
       }
     }
@@ -161,12 +168,12 @@ final class FoldedSections {
   /**
    * Uses the remaining room to show the beginning of each group that is too long to show in full.
    */
-  private void showBeginnings(List<RowGroup> candidates) {
+  private void showTruncatedGroups(List<RowGroup> candidates) {
     for (RowGroup group : candidates) {
       // A single row can always show more of its details. A group would fall back to its names.
-      boolean canGain = group.size() == 1 || !detailByGroup.containsKey(group);
-      if (room() > 0 && canGain) {
-        shown.put(group, group.cutTo(roomFor(group), layout));
+      boolean canShowMore = group.size() == 1 || !detailByGroup.containsKey(group);
+      if (freeLines() > 0 && canShowMore) {
+        linesByGroup.put(group, group.renderTruncated(linesAvailableTo(group), layout));
         // Count this as full detail, so that no later step replaces it with a summary.
         detailByGroup.put(group, Detail.EVERYTHING);
       }
@@ -176,7 +183,7 @@ final class FoldedSections {
   private List<RowGroup> groupsSmallestFirst(Predicate<Section> isIncluded) {
     return IntStream.range(0, sections.size())
         .filter(i -> isIncluded.test(sections.get(i)))
-        .mapToObj(groups::get)
+        .mapToObj(groupsBySection::get)
         .flatMap(List::stream)
         .sorted(Comparator.comparingInt(RowGroup::size))
         .toList();
@@ -188,32 +195,34 @@ final class FoldedSections {
       if (hasMoreDetailThan(group, detail)) {
         continue;
       }
-      Optional<List<Line>> lines = group.show(detail, layout);
-      if (lines.isPresent() && Line.height(lines.get(), layout) <= roomFor(group)) {
-        shown.put(group, lines.get());
+      Optional<List<Line>> lines = group.render(detail, layout);
+      if (lines.isPresent() && Line.height(lines.get(), layout) <= linesAvailableTo(group)) {
+        linesByGroup.put(group, lines.get());
         detailByGroup.put(group, detail);
       }
     }
   }
 
   private boolean hasMoreDetailThan(RowGroup group, Detail detail) {
-    Detail reached = detailByGroup.get(group);
-    return reached != null && reached.compareTo(detail) > 0;
+    Detail currentDetail = detailByGroup.get(group);
+    return currentDetail != null && currentDetail.compareTo(detail) > 0;
   }
 
-  private int room() {
-    return height - Line.height(lines(), layout);
+  private int freeLines() {
+    return maxHeight - Line.height(lines(), layout);
   }
 
-  private int roomFor(RowGroup group) {
-    return room() + Line.height(shown.getOrDefault(group, List.of()), layout);
+  private int linesAvailableTo(RowGroup group) {
+    return freeLines() + Line.height(linesByGroup.getOrDefault(group, List.of()), layout);
   }
 
   private List<Line> lines() {
     List<Line> lines = new ArrayList<>();
     for (int i = 0; i < sections.size(); i++) {
       lines.addAll(sections.get(i).heading(layout));
-      groups.get(i).forEach(group -> lines.addAll(shown.getOrDefault(group, List.of())));
+      groupsBySection
+          .get(i)
+          .forEach(group -> lines.addAll(linesByGroup.getOrDefault(group, List.of())));
       lines.addAll(footers.getOrDefault(i, List.of()));
       lines.add(Line.EMPTY);
     }

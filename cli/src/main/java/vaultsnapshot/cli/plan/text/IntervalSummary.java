@@ -17,48 +17,50 @@ import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 /**
  * A summary of the changes from one readable snapshot to the next, for a terminal.
  *
- * @param first the first few changes, with deletions before other changes
+ * @param firstChanges the first few changes, with deletions before other changes
  * @param gaps descriptions of what couldn't be compared, such as "2 unreadable snapshots". If there
  *     are any, changes may be missing from the summary
  */
-public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<String> gaps) {
-  private static final int MAX_NAMED = 3;
+public record IntervalSummary(
+    List<Change> firstChanges, Map<Kind, Long> countsByKind, List<String> gaps) {
+  private static final int MAX_NAMED_PATHS = 3;
   private static final int MAX_LINES = 10;
-  private static final List<Kind> ORDER = List.of(Kind.DELETED, Kind.CHANGED, Kind.ADDED);
+  private static final List<Kind> KIND_ORDER = List.of(Kind.DELETED, Kind.CHANGED, Kind.ADDED);
 
   /**
    * Summarizes the comparison of two snapshots.
    *
-   * @param skipped the number of unreadable snapshots between the two
+   * @param unreadableCount the number of unreadable snapshots between the two
    */
-  public static IntervalSummary of(SnapshotDiff diff, int skipped) {
-    List<String> gaps = new ArrayList<>(ofUnreadable(skipped).gaps());
-    if (!diff.unreadable().isEmpty()) {
-      gaps.add(Amounts.count(diff.unreadable().size(), "damaged item"));
+  public static IntervalSummary of(SnapshotDiff diff, int unreadableCount) {
+    List<String> gaps = new ArrayList<>(ofUnreadable(unreadableCount).gaps());
+    if (!diff.unreadableItems().isEmpty()) {
+      gaps.add(Amounts.count(diff.unreadableItems().size(), "damaged item"));
     }
     List<Change> changes = diff.changes();
     // Added items are only named if they can block clients, or there are no other changes, because
     // users look for what was lost.
     boolean hasOnlyAdded = changes.stream().allMatch(change -> change.kind() == Kind.ADDED);
-    List<Change> ordered =
+    List<Change> sortedChanges =
         changes.stream()
             .filter(change -> hasOnlyAdded || mayBreakClients(change))
             .sorted(
-                Comparator.comparingInt((Change change) -> ORDER.indexOf(change.kind()))
+                Comparator.comparingInt((Change change) -> KIND_ORDER.indexOf(change.kind()))
                     .thenComparing(change -> !mayBreakClients(change)))
             .toList();
     return new IntervalSummary(
-        hasOnlyAdded ? ordered.stream().limit(MAX_LINES).toList() : shorten(ordered),
+        hasOnlyAdded ? sortedChanges.stream().limit(MAX_LINES).toList() : shorten(sortedChanges),
         changes.stream().collect(Collectors.groupingBy(Change::kind, Collectors.counting())),
         gaps);
   }
 
   /** Keeps room for a few added restrictions, which come last but may be the outage's cause. */
-  private static List<Change> shorten(List<Change> ordered) {
-    List<Change> added = ordered.stream().filter(change -> change.kind() == Kind.ADDED).toList();
-    int room = MAX_LINES - Math.min(added.size(), MAX_NAMED);
-    Stream<Change> others = ordered.stream().filter(change -> change.kind() != Kind.ADDED);
-    return Stream.concat(others.limit(room), added.stream()).limit(MAX_LINES).toList();
+  private static List<Change> shorten(List<Change> sortedChanges) {
+    List<Change> addedChanges =
+        sortedChanges.stream().filter(change -> change.kind() == Kind.ADDED).toList();
+    int room = MAX_LINES - Math.min(addedChanges.size(), MAX_NAMED_PATHS);
+    Stream<Change> others = sortedChanges.stream().filter(change -> change.kind() != Kind.ADDED);
+    return Stream.concat(others.limit(room), addedChanges.stream()).limit(MAX_LINES).toList();
   }
 
   private static boolean mayBreakClients(Change change) {
@@ -69,16 +71,18 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
    * Returns a summary with no changes, only a count of unreadable snapshots. It stands for the
    * snapshots before the first readable one or after the last.
    */
-  public static IntervalSummary ofUnreadable(int snapshots) {
+  public static IntervalSummary ofUnreadable(int unreadableCount) {
     return new IntervalSummary(
         List.of(),
         Map.of(),
-        snapshots == 0 ? List.of() : List.of(Amounts.count(snapshots, "unreadable snapshot")));
+        unreadableCount == 0
+            ? List.of()
+            : List.of(Amounts.count(unreadableCount, "unreadable snapshot")));
   }
 
   /** Returns whether it is certain that nothing has changed. */
-  public boolean isEmpty() {
-    return counts.isEmpty() && gaps.isEmpty();
+  public boolean isCertainlyUnchanged() {
+    return countsByKind.isEmpty() && gaps.isEmpty();
   }
 
   /**
@@ -88,46 +92,49 @@ public record IntervalSummary(List<Change> first, Map<Kind, Long> counts, List<S
    * @param indent the number of characters that precede the summary on its line
    */
   public String text(Layout layout, int indent) {
-    int named = Math.min(first.size(), MAX_NAMED);
-    while (named > 1 && indent + text(named).length() > layout.window().columns()) {
-      named--;
+    int namedCount = Math.min(firstChanges.size(), MAX_NAMED_PATHS);
+    while (namedCount > 1 && indent + text(namedCount).length() > layout.window().columns()) {
+      namedCount--;
     }
-    return text(named);
+    return text(namedCount);
   }
 
-  private String text(int named) {
-    return String.join(", ", parts(named));
+  private String text(int namedCount) {
+    return String.join(", ", parts(namedCount));
   }
 
   /**
    * Returns a line for each change that can break clients. The other counts follow the last one.
    */
   public List<String> lines(Layout layout, int indent) {
-    int named = (int) first.stream().filter(IntervalSummary::mayBreakClients).count();
-    if (named == 0) {
+    int namedCount = (int) firstChanges.stream().filter(IntervalSummary::mayBreakClients).count();
+    if (namedCount == 0) {
       return List.of(text(layout, indent));
     }
-    List<String> parts = parts(named);
-    List<String> lines = new ArrayList<>(parts.subList(0, named - 1));
-    List<String> end = parts.subList(named - 1, parts.size());
-    String joined = String.join(", ", end);
-    lines.addAll(indent + joined.length() <= layout.window().columns() ? List.of(joined) : end);
+    List<String> parts = parts(namedCount);
+    List<String> lines = new ArrayList<>(parts.subList(0, namedCount - 1));
+    List<String> lastParts = parts.subList(namedCount - 1, parts.size());
+    String lastLine = String.join(", ", lastParts);
+    lines.addAll(
+        indent + lastLine.length() <= layout.window().columns() ? List.of(lastLine) : lastParts);
     return List.copyOf(lines);
   }
 
-  private List<String> parts(int named) {
-    List<Change> shown = first.subList(0, named);
-    List<String> parts = new ArrayList<>(shown.stream().map(IntervalSummary::describe).toList());
-    List<String> rest = new ArrayList<>();
-    for (Kind kind : ORDER) {
-      long ofKind = shown.stream().filter(change -> change.kind() == kind).count();
-      long others = counts.getOrDefault(kind, 0L) - ofKind;
+  private List<String> parts(int namedCount) {
+    List<Change> namedChanges = firstChanges.subList(0, namedCount);
+    List<String> parts =
+        new ArrayList<>(namedChanges.stream().map(IntervalSummary::describe).toList());
+    List<String> remainingCounts = new ArrayList<>();
+    for (Kind kind : KIND_ORDER) {
+      long namedOfKind = namedChanges.stream().filter(change -> change.kind() == kind).count();
+      long others = countsByKind.getOrDefault(kind, 0L) - namedOfKind;
       if (others > 0) {
-        rest.add(others + (ofKind > 0 ? " more " : " ") + RecordJson.jsonName(kind));
+        remainingCounts.add(
+            others + (namedOfKind > 0 ? " more " : " ") + RecordJson.jsonName(kind));
       }
     }
-    if (!rest.isEmpty()) {
-      parts.add("and " + String.join(", ", rest));
+    if (!remainingCounts.isEmpty()) {
+      parts.add("and " + String.join(", ", remainingCounts));
     }
     gaps.forEach(gap -> parts.add("? " + gap));
     return parts;

@@ -65,29 +65,31 @@ enum IrreversibleEffect {
   }
 
   /** Returns up to two lines: what won't return, and what stays. */
-  static List<String> describe(PlanReport report, boolean withPaths) {
-    Map<Outcome, List<String>> found = new EnumMap<>(Outcome.class);
-    for (IrreversibleEffect limit : values()) {
+  static List<String> describe(PlanReport report, boolean listsPaths) {
+    Map<Outcome, List<String>> labelsByOutcome = new EnumMap<>(Outcome.class);
+    for (IrreversibleEffect effect : values()) {
       List<String> paths =
           report.plan().changes().stream()
-              .filter(limit::appliesTo)
-              .map(change -> report.suggestions().path(change.path()))
+              .filter(effect::appliesTo)
+              .map(change -> report.suggestions().quotedPath(change.path()))
               .toList();
       if (!paths.isEmpty()) {
         // The rows already mark the created items, of which there can be thousands.
-        String where =
-            limit == CREATED_ITEMS
+        String pathsSuffix =
+            effect == CREATED_ITEMS
                 ? " (+)"
-                : withPaths ? " (" + InputProblems.joinFirstTen(paths, ", ") + ")" : "";
-        found.computeIfAbsent(limit.outcome, _ -> new ArrayList<>()).add(limit.label + where);
+                : listsPaths ? " (" + InputProblems.joinFirstTen(paths, ", ") + ")" : "";
+        labelsByOutcome
+            .computeIfAbsent(effect.outcome, _ -> new ArrayList<>())
+            .add(effect.label + pathsSuffix);
       }
     }
-    return found.entrySet().stream()
-        .map(limits ->
+    return labelsByOutcome.entrySet().stream()
+        .map(entry ->
             "What %s even if you revert: %s."
                 .formatted(
-                    limits.getKey() == Outcome.LOST ? "won't return" : "stays",
-                    String.join("; ", limits.getValue())))
+                    entry.getKey() == Outcome.LOST ? "won't return" : "stays",
+                    String.join("; ", entry.getValue())))
         .toList();
   }
 }

@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.plan.SnapshotWarning;
 /**
  * The first lines of a plan: its cluster, its snapshots, and warnings about those snapshots.
  *
- * @param snapshotsToLocate the snapshots whose locations the header shows
+ * @param snapshotsShownWithLocation the snapshots whose locations the header shows
  * @param explanations the background that the command didn't print while it ran, to keep its output
  *     short
  * @param printedWarnings the warnings that the plan's reader has already seen
@@ -29,7 +29,7 @@ record PlanHeader(
     Layout layout,
     Instant now,
     OutputMode outputMode,
-    List<PlanReport.Snapshot> snapshotsToLocate,
+    List<PlanReport.Snapshot> snapshotsShownWithLocation,
     List<String> explanations,
     Set<String> printedWarnings) {
 
@@ -48,7 +48,9 @@ record PlanHeader(
    */
   static PlanHeader of(PlanReport report, CommandContext context, OutputMode outputMode) {
     List<String> explanations =
-        outputMode.prints(TextKind.EXPLANATION) ? context.outputState().details() : List.of();
+        outputMode.printsOnScreen(TextKind.EXPLANATION)
+            ? context.outputState().details()
+            : List.of();
     // Warnings go to standard error, so the reader of a redirected plan hasn't seen them.
     Set<String> printedWarnings =
         context.layouts().shareDestination() ? context.outputState().printedWarnings() : Set.of();
@@ -65,7 +67,7 @@ record PlanHeader(
   /** Returns the snapshots whose location the user has neither typed nor been shown. */
   private static List<PlanReport.Snapshot> snapshotsWithUnseenLocation(
       PlanReport report, CommandContext context) {
-    boolean hasPrintedLocations = context.outputMode().prints(TextKind.SOURCE);
+    boolean hasPrintedLocations = context.outputMode().printsOnScreen(TextKind.SOURCE);
     if (hasPrintedLocations) {
       return List.of();
     }
@@ -91,20 +93,20 @@ record PlanHeader(
 
     String details = Printable.escapeLine(cluster.address());
     boolean hasSecondName = !cluster.name().isEmpty() && !cluster.name().equals(name);
-    if (hasSecondName && outputMode.prints(TextKind.EXPLANATION)) {
-      details = SafeText.word(cluster.name()) + ", " + details;
+    if (hasSecondName && outputMode.printsOnScreen(TextKind.EXPLANATION)) {
+      details = SafeText.quote(cluster.name()) + ", " + details;
     }
-    String scope =
+    String namespaceSuffix =
         cluster.namespace().isEmpty()
             ? ""
-            : ", only namespace " + SafeText.word(cluster.namespace());
-    return "Cluster:  %s (%s)%s\n".formatted(SafeText.word(name), details, scope);
+            : ", only namespace " + SafeText.quote(cluster.namespace());
+    return "Cluster:  %s (%s)%s\n".formatted(SafeText.quote(name), details, namespaceSuffix);
   }
 
   private List<String> unseenSnapshotWarnings() {
     return report.plan().notices().stream()
-        .filter(SnapshotWarning::isCodeOf)
-        .map(notice -> NoteRenderer.ofNotice(report, notice))
+        .filter(SnapshotWarning::isSnapshotWarning)
+        .map(notice -> NoteRenderer.renderNotice(report, notice))
         .filter(warning -> !printedWarnings.contains(warning))
         .toList();
   }
@@ -114,31 +116,34 @@ record PlanHeader(
     if (report.snapshots().isEmpty()) {
       return wrap("Source:   the secret's version history in this cluster");
     }
-    PlanReport.Snapshot first = report.snapshots().getFirst();
-    PlanReport.Snapshot last = report.snapshots().getLast();
+    PlanReport.Snapshot firstSnapshot = report.snapshots().getFirst();
+    PlanReport.Snapshot lastSnapshot = report.snapshots().getLast();
     if (report.operation() == PlanReport.Operation.RECOVER) {
-      return withLocation("Snapshot: " + Times.withAge(first.takenAt(), now), first, "");
+      return linesWithLocation(
+          "Snapshot: " + Times.formatWithAge(firstSnapshot.takenAt(), now), firstSnapshot, "");
     }
-    String from = "Reverts:  changes from " + Times.full(first.takenAt());
+    String fromText = "Reverts:  changes from " + Times.formatWithZone(firstSnapshot.takenAt());
     if (report.snapshots().size() == 1) {
-      return withLocation(from, first, " to now");
+      return linesWithLocation(fromText, firstSnapshot, " to now");
     }
-    String to = "to " + Times.full(last.takenAt());
-    if (snapshotsToLocate.isEmpty()) {
-      return wrap(from + " " + to);
+    String toText = "to " + Times.formatWithZone(lastSnapshot.takenAt());
+    if (snapshotsShownWithLocation.isEmpty()) {
+      return wrap(fromText + " " + toText);
     }
-    List<Line> lines = new ArrayList<>(withLocation(from, first, ""));
-    lines.addAll(withLocation(INDENT + to, last, ""));
+    List<Line> lines = new ArrayList<>(linesWithLocation(fromText, firstSnapshot, ""));
+    lines.addAll(linesWithLocation(INDENT + toText, lastSnapshot, ""));
     return lines;
   }
 
-  private List<Line> withLocation(String start, PlanReport.Snapshot snapshot, String end) {
-    if (!snapshotsToLocate.contains(snapshot)) {
-      return wrap(start + end);
+  private List<Line> linesWithLocation(
+      String textBefore, PlanReport.Snapshot snapshot, String textAfter) {
+    if (!snapshotsShownWithLocation.contains(snapshot)) {
+      return wrap(textBefore + textAfter);
     }
-    String rest = "(" + Printable.escapeLine(snapshot.location()) + ")" + end;
-    String gap = start.length() + rest.length() < layout.width() ? " " : "\n" + INDENT;
-    return wrap(start + gap + rest);
+    String locationAndSuffix = "(" + Printable.escapeLine(snapshot.location()) + ")" + textAfter;
+    String separator =
+        textBefore.length() + locationAndSuffix.length() < layout.width() ? " " : "\n" + INDENT;
+    return wrap(textBefore + separator + locationAndSuffix);
   }
 
   private List<Line> wrap(String text) {

@@ -15,18 +15,18 @@ enum Restriction {
   QUOTA("sys/quotas/[^/]+/[^/]+"),
   MFA_ENFORCEMENT("(.+/)?identity/mfa/login-enforcement/[^/]+");
 
-  private final Pattern paths;
+  private final Pattern pathPattern;
 
-  Restriction(String paths) {
-    this.paths = Pattern.compile(paths);
+  Restriction(String pathRegex) {
+    this.pathPattern = Pattern.compile(pathRegex);
   }
 
   static Optional<Restriction> ofPath(String path) {
-    return Stream.of(values()).filter(kind -> kind.paths.matcher(path).matches()).findFirst();
+    return Stream.of(values()).filter(kind -> kind.pathPattern.matcher(path).matches()).findFirst();
   }
 
   /** Returns what an added item can cause, and what to do about it. */
-  String advice(FullPath item, VaultCommands vault) {
+  String advice(FullPath item, VaultCommands vaultCommands) {
     if (this == MFA_ENFORCEMENT) {
       // Deleting an enforcement widens access, so there is no command to paste.
       return "logins that it covers fail without MFA, so check that it is intended";
@@ -35,6 +35,6 @@ enum Restriction {
       return "belongs to a pause, so only 'end-pause' should remove it";
     }
     return "requests above its limit get HTTP 429"
-        + vault.delete("", item).map(". If it is a mistake, run:"::concat).orElse("");
+        + vaultCommands.deleteLine("", item).map(". If it is a mistake, run:"::concat).orElse("");
   }
 }

@@ -17,18 +17,19 @@ import vaultsnapshot.recovery.snapshot.items.ApiFields;
  * One path in a plan or a result, with its details.
  *
  * @param path the item's Vault path, relative to the user's namespace and without shell quoting
- * @param source the KV version that the write takes its value from, as a phrase, or an empty string
- * @param notes a supplier of the messages about the item, so that they are only built if the row's
- *     details are rendered
+ * @param sourceVersionText the KV version that the write takes its value from, as a phrase, or an
+ *     empty string
+ * @param notesSupplier a supplier of the messages about the item, so that they are only built if
+ *     the row's details are rendered
  */
 record Row(
     Marker marker,
     String path,
     boolean needsPause,
     List<FieldDiff> fields,
-    List<Times.Written> times,
-    Supplier<List<String>> notes,
-    String source) {
+    List<Times.Written> writeTimes,
+    Supplier<List<String>> notesSupplier,
+    String sourceVersionText) {
   static final String DETAIL_INDENT = "      ";
 
   /**
@@ -57,8 +58,8 @@ record Row(
       this.colour = colour;
     }
 
-    String rowStart(String label, boolean pause) {
-      return "  " + sign + " " + label + (pause ? " [pause]" : "");
+    String rowStart(String label, boolean needsPause) {
+      return "  " + sign + " " + label + (needsPause ? " [pause]" : "");
     }
   }
 
@@ -67,45 +68,47 @@ record Row(
       String path,
       boolean needsPause,
       List<FieldDiff> fields,
-      List<Times.Written> times,
-      Supplier<List<String>> notes) {
-    this(marker, path, needsPause, fields, times, notes, "");
+      List<Times.Written> writeTimes,
+      Supplier<List<String>> notesSupplier) {
+    this(marker, path, needsPause, fields, writeTimes, notesSupplier, "");
   }
 
-  Row withNotes(List<String> others) {
-    return new Row(marker, path, needsPause, fields, times, () -> others, source);
+  Row withNotes(List<String> newNotes) {
+    return new Row(marker, path, needsPause, fields, writeTimes, () -> newNotes, sourceVersionText);
   }
 
   /** Returns the path with all details, on one line if they fit there and the row has no source. */
   List<Line> lines(Layout layout) {
     // A replaced password is easy to miss after several lines of added fields.
-    boolean addsMany = describeSensitive(FieldDiff.Edit.ADD).length() > PLAIN_WIDTH;
-    List<String> details = details(addsMany ? LOSSES_FIRST : List.of(FieldDiff.Edit.values()));
-    String start = marker.rowStart(SafeText.word(path), needsPause);
-    String joined = (start + "  " + String.join("; ", details)).stripTrailing();
+    boolean addsManyFields = describeSensitive(FieldDiff.Edit.ADD).length() > PLAIN_WIDTH;
+    List<String> details =
+        details(addsManyFields ? LOSSES_FIRST : List.of(FieldDiff.Edit.values()));
+    String start = marker.rowStart(SafeText.quote(path), needsPause);
+    String singleLine = (start + "  " + String.join("; ", details)).stripTrailing();
     List<Line> lines = new ArrayList<>();
     int width = layout.isPlain() ? PLAIN_WIDTH : layout.width();
-    if (source.isEmpty() && joined.length() <= width && !joined.contains("\n")) {
-      lines.add(new Line(joined, marker.colour));
+    if (sourceVersionText.isEmpty() && singleLine.length() <= width && !singleLine.contains("\n")) {
+      lines.add(new Line(singleLine, marker.colour));
     } else {
-      String withSource = start + "  " + source;
-      boolean sharesLine = !source.isEmpty() && withSource.length() <= width;
-      lines.add(new Line(sharesLine ? withSource : start, marker.colour));
+      String startWithSource = start + "  " + sourceVersionText;
+      boolean isSourceOnFirstLine =
+          !sourceVersionText.isEmpty() && startWithSource.length() <= width;
+      lines.add(new Line(isSourceOnFirstLine ? startWithSource : start, marker.colour));
       details.stream()
-          .skip(sharesLine ? 1 : 0)
+          .skip(isSourceOnFirstLine ? 1 : 0)
           .forEach(detail -> lines.addAll(Line.wrap(DETAIL_INDENT, detail, Colour.NONE, layout)));
     }
-    lines.addAll(policyDiff(layout));
+    lines.addAll(policyDiffLines(layout));
     return lines;
   }
 
   /** Returns the path with as much of its details as fits on one line. */
-  Line summary(Layout layout) {
-    List<Line> all = lines(layout);
-    if (all.size() == 1) {
-      return all.getFirst();
+  Line summaryLine(Layout layout) {
+    List<Line> allLines = lines(layout);
+    if (allLines.size() == 1) {
+      return allLines.getFirst();
     }
-    String start = marker.rowStart(SafeText.word(path), needsPause);
+    String start = marker.rowStart(SafeText.quote(path), needsPause);
     String details =
         " " + String.join("; ", details(LOSSES_FIRST)).lines().findFirst().orElse("") + " ";
     int end =
@@ -115,19 +118,19 @@ record Row(
 
   private List<String> details(List<FieldDiff.Edit> order) {
     return Stream.of(
-            Stream.of(source).filter(text -> !text.isEmpty()),
-            written(),
-            edits(order),
-            notes.get().stream())
+            Stream.of(sourceVersionText).filter(text -> !text.isEmpty()),
+            describeWriteTimes(),
+            describeEdits(order),
+            notesSupplier.get().stream())
         .flatMap(texts -> texts)
         .toList();
   }
 
-  private Stream<String> written() {
-    return times.isEmpty()
+  private Stream<String> describeWriteTimes() {
+    return writeTimes.isEmpty()
         ? Stream.empty()
         : Stream.of(
-            times.stream()
+            writeTimes.stream()
                 .map(Times.Written::text)
                 .distinct()
                 .collect(Collectors.joining(", ", "written ", "")));
@@ -137,11 +140,11 @@ record Row(
    * Returns a description of each changed field. A policy's text is omitted, because it is shown as
    * a diff instead.
    */
-  Stream<String> edits() {
-    return edits(LOSSES_FIRST);
+  Stream<String> describeEdits() {
+    return describeEdits(LOSSES_FIRST);
   }
 
-  private Stream<String> edits(List<FieldDiff.Edit> order) {
+  private Stream<String> describeEdits(List<FieldDiff.Edit> order) {
     return Stream.concat(
             order.stream().map(this::describeSensitive), fields.stream().map(Row::describe))
         .filter(text -> !text.isEmpty());
@@ -155,10 +158,10 @@ record Row(
           case REMOVE -> "remove ";
         };
     List<String> names = edit.namesIn(fields);
-    return names.isEmpty() ? "" : verb + SafeText.words(names);
+    return names.isEmpty() ? "" : verb + SafeText.quoteAndJoin(names);
   }
 
-  List<Line> policyDiff(Layout layout) {
+  List<Line> policyDiffLines(Layout layout) {
     return fields.stream()
         .flatMap(field ->
             field instanceof FieldDiff.PolicyDocument policy
@@ -168,26 +171,26 @@ record Row(
   }
 
   private static String describe(FieldDiff field) {
-    String name = SafeText.word(ApiFields.apiNameOfPlanField(field.name()));
+    String name = SafeText.quote(ApiFields.apiNameOfPlanField(field.name()));
     return switch (field) {
       case FieldDiff.Value value ->
           "%s: %s -> %s"
               .formatted(
                   name,
-                  SafeText.word(ApiFields.displayValue(field.name(), value.before())),
-                  SafeText.word(ApiFields.displayValue(field.name(), value.after())));
+                  SafeText.quote(ApiFields.displayValue(field.name(), value.before())),
+                  SafeText.quote(ApiFields.displayValue(field.name(), value.after())));
       case FieldDiff.Elements list when list.removed().isEmpty() && list.added().isEmpty() ->
           name + " (reordered)";
       case FieldDiff.Elements list ->
-          name + ":" + members(" -", list.removed()) + members(" +", list.added());
+          name + ":" + formatElements(" -", list.removed()) + formatElements(" +", list.added());
 
       case FieldDiff.Sensitive _, FieldDiff.PolicyDocument _ -> "";
     };
   }
 
-  private static String members(String sign, List<String> members) {
-    return members.stream()
-        .map(member -> sign + SafeText.word(member))
+  private static String formatElements(String sign, List<String> elements) {
+    return elements.stream()
+        .map(element -> sign + SafeText.quote(element))
         .collect(Collectors.joining());
   }
 }

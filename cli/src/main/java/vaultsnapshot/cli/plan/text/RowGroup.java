@@ -33,36 +33,38 @@ final class RowGroup {
 
   private final List<Row> rows;
   private final String prefix;
-  private final String noun;
+  private final String itemNoun;
   private final boolean hasSameEdits;
   private final String sharedDescription;
 
   RowGroup(List<Row> rows) {
     this.rows = rows;
-    String common = parentOf(rows.getFirst().path());
+    String commonPrefix = parentOf(rows.getFirst().path());
     for (Row row : rows) {
-      while (!parentOf(row.path()).startsWith(common)) {
-        common = parentOf(common);
+      while (!parentOf(row.path()).startsWith(commonPrefix)) {
+        commonPrefix = parentOf(commonPrefix);
       }
     }
-    this.prefix = common;
-    String first = RowGrouping.kindOf(rows.getFirst());
-    this.noun = rows.stream().map(RowGrouping::kindOf).allMatch(first::equals) ? first : "item";
-    List<String> edit = RowGrouping.editOf(rows.getFirst());
-    this.hasSameEdits = rows.stream().map(RowGrouping::editOf).allMatch(edit::equals);
+    this.prefix = commonPrefix;
+    String firstKind = RowGrouping.itemNounOf(rows.getFirst());
+    this.itemNoun =
+        rows.stream().map(RowGrouping::itemNounOf).allMatch(firstKind::equals) ? firstKind : "item";
+    List<String> editLines = RowGrouping.describeEdits(rows.getFirst());
+    this.hasSameEdits = rows.stream().map(RowGrouping::describeEdits).allMatch(editLines::equals);
     this.sharedDescription =
         Stream.concat(
-                period(rows).stream(), hasSameEdits ? rows.getFirst().edits() : Stream.empty())
+                describeWritePeriod(rows).stream(),
+                hasSameEdits ? rows.getFirst().describeEdits() : Stream.empty())
             .collect(Collectors.joining("; "));
   }
 
-  private static Optional<String> period(List<Row> rows) {
-    if (rows.stream().anyMatch(row -> row.times().isEmpty())) {
+  private static Optional<String> describeWritePeriod(List<Row> rows) {
+    if (rows.stream().anyMatch(row -> row.writeTimes().isEmpty())) {
       return Optional.empty();
     }
     List<String> times =
         rows.stream()
-            .flatMap(row -> row.times().stream())
+            .flatMap(row -> row.writeTimes().stream())
             .sorted(Comparator.comparing(Times.Written::time))
             .map(Times.Written::text)
             .distinct()
@@ -93,7 +95,7 @@ final class RowGroup {
   }
 
   boolean isPolicy() {
-    return noun.equals("policy");
+    return itemNoun.equals("policy");
   }
 
   int size() {
@@ -104,20 +106,22 @@ final class RowGroup {
    * Renders the group at the given level of detail, or returns nothing if the group has far too
    * many rows for that level.
    */
-  Optional<List<Line>> show(Detail detail, Layout layout) {
+  Optional<List<Line>> render(Detail detail, Layout layout) {
     if (size() > (detail == Detail.NAMES ? MAX_NAMES : MAX_ROWS)) {
       return Optional.empty();
     }
     return Optional.of(
         switch (detail) {
           case NAMES ->
-              size() == 1 ? List.of(rows.getFirst().summary(layout)) : names(size(), layout);
-          case SUMMARIES -> rows.stream().map(row -> row.summary(layout)).toList();
+              size() == 1
+                  ? List.of(rows.getFirst().summaryLine(layout))
+                  : nameLines(size(), layout);
+          case SUMMARIES -> rows.stream().map(row -> row.summaryLine(layout)).toList();
           case EVERYTHING ->
               size() > RowGrouping.MAX_TINY_GROUP_ROWS && hasSameEdits && isPolicy()
                   ? Stream.concat(
-                          names(size(), layout).stream(),
-                          rows.getFirst().policyDiff(layout).stream())
+                          nameLines(size(), layout).stream(),
+                          rows.getFirst().policyDiffLines(layout).stream())
                       .toList()
                   : rows.stream().flatMap(row -> row.lines(layout).stream()).toList();
         });
@@ -127,69 +131,69 @@ final class RowGroup {
    * Renders as much of the group as fits in {@code height} screen rows: the first item names, or
    * the first details if the group has only one row. Always returns at least one line.
    */
-  List<Line> cutTo(int height, Layout layout) {
+  List<Line> renderTruncated(int height, Layout layout) {
     if (size() == 1) {
-      return cut(rows.getFirst(), height, layout);
+      return truncateRow(rows.getFirst(), height, layout);
     }
     int count = 0;
     while (count < Math.min(size(), MAX_NAMES)
-        && Line.height(names(count + 1, layout), layout) <= height) {
+        && Line.height(nameLines(count + 1, layout), layout) <= height) {
       count++;
     }
-    return names(count, layout);
+    return nameLines(count, layout);
   }
 
-  private static List<Line> cut(Row row, int height, Layout layout) {
-    List<Line> all = row.lines(layout);
-    if (Line.height(all, layout) <= height) {
-      return all;
+  private static List<Line> truncateRow(Row row, int height, Layout layout) {
+    List<Line> allLines = row.lines(layout);
+    if (Line.height(allLines, layout) <= height) {
+      return allLines;
     }
-    int count = Math.min(all.size(), height);
+    int count = Math.min(allLines.size(), height);
     // Drop lines from the end until the rest fits. Also drop a last line that ends with a colon,
     // because it introduces a command that was cut off.
     while (count > 0
-        && (Line.height(all.subList(0, count), layout) >= height
-            || all.get(count - 1).text().endsWith(":"))) {
+        && (Line.height(allLines.subList(0, count), layout) >= height
+            || allLines.get(count - 1).text().endsWith(":"))) {
       count--;
     }
     Line rest =
         new Line(
-            Row.DETAIL_INDENT + "... " + Amounts.count(all.size() - count, "more line"),
+            Row.DETAIL_INDENT + "... " + Amounts.count(allLines.size() - count, "more line"),
             Colour.NONE);
     return count < 2
-        ? List.of(row.summary(layout))
-        : Stream.concat(all.stream().limit(count), Stream.of(rest)).toList();
+        ? List.of(row.summaryLine(layout))
+        : Stream.concat(allLines.stream().limit(count), Stream.of(rest)).toList();
   }
 
-  private List<Line> names(int count, Layout layout) {
+  private List<Line> nameLines(int count, Layout layout) {
     Row.Marker marker = rows.getFirst().marker();
 
     List<Line> lines = new ArrayList<>();
     StringBuilder line =
         new StringBuilder(
             marker.rowStart(
-                prefix.isEmpty() ? "(several mounts)" : SafeText.word(prefix),
+                prefix.isEmpty() ? "(several mounts)" : SafeText.quote(prefix),
                 rows.stream().anyMatch(Row::needsPause)));
-    line.append("  ").append(Amounts.count(size(), noun));
-    int room = layout.width() - line.length() - ", each ...:".length();
+    line.append("  ").append(Amounts.count(size(), itemNoun));
+    int freeColumns = layout.width() - line.length() - ", each ...:".length();
     // What the rows change can matter more than their names, such as a policy that they gain.
-    List<Line> edit =
+    List<Line> editLines =
         Line.wrap(Row.DETAIL_INDENT, "each " + sharedDescription, Colour.NONE, layout);
-    boolean editFollows =
+    boolean hasSeparateEditLines =
         count > 0
             && !sharedDescription.isEmpty()
-            && sharedDescription.length() > room
-            && edit.size() <= MAX_EDIT_LINES;
-    if (!sharedDescription.isEmpty() && room > 0 && !editFollows) {
+            && sharedDescription.length() > freeColumns
+            && editLines.size() <= MAX_EDIT_LINES;
+    if (!sharedDescription.isEmpty() && freeColumns > 0 && !hasSeparateEditLines) {
       line.append(", each ")
           .append(
-              sharedDescription.length() <= room
+              sharedDescription.length() <= freeColumns
                   ? sharedDescription
-                  : sharedDescription.substring(0, room) + "...");
+                  : sharedDescription.substring(0, freeColumns) + "...");
     }
     line.append(count == 0 ? "" : ":");
     for (int i = 0; i < count; i++) {
-      String name = SafeText.word(rows.get(i).path().substring(prefix.length()));
+      String name = SafeText.quote(rows.get(i).path().substring(prefix.length()));
       if (i < size() - 1) {
         name += i < count - 1 ? "," : ", ...";
       }
@@ -201,8 +205,8 @@ final class RowGroup {
       }
     }
     lines.add(new Line(line.toString(), marker.colour));
-    if (editFollows) {
-      lines.addAll(edit);
+    if (hasSeparateEditLines) {
+      lines.addAll(editLines);
     }
     return lines;
   }

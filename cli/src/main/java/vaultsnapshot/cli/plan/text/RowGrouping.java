@@ -41,9 +41,9 @@ final class RowGrouping {
    * The most bursts of writes, or distinct sets of field changes, that get a group each. The rows
    * of any further ones share one group.
    */
-  private static final int MAX_PATTERNS = 3;
+  private static final int MAX_SEPARATE_KEYS = 3;
 
-  private static final Pattern KIND =
+  private static final Pattern ITEM_KIND_PATTERN =
       Pattern.compile("(?:^|/)(?:auth/.+?/(user|role)s?|sys/policies/(?:acl|password))/.");
 
   private List<RowGroup> groups;
@@ -55,20 +55,23 @@ final class RowGrouping {
   /**
    * Groups the rows, and returns the very small groups first.
    *
-   * @param limit the maximum number of groups. It can be exceeded: rows with different markers
+   * @param maxGroups the maximum number of groups. It can be exceeded: rows with different markers
    *     (such as + and -) are always separated, and unless the limit is 0, so are different kinds
    *     of items and different bursts of writes
    */
-  static List<RowGroup> of(List<Row> rows, int limit) {
+  static List<RowGroup> groupRows(List<Row> rows, int maxGroups) {
     RowGrouping grouping = new RowGrouping(rows);
-    if (limit > 0) {
-      grouping.split(group -> groupBy(group.rows(), RowGrouping::kindOf), Integer.MAX_VALUE);
-      grouping.split(group -> byPattern(group.rows(), burstsOf(group.rows())), Integer.MAX_VALUE);
-      grouping.split(group -> byPattern(group.rows(), RowGrouping::editOf), limit);
+    if (maxGroups > 0) {
+      grouping.split(group -> groupBy(group.rows(), RowGrouping::itemNounOf), Integer.MAX_VALUE);
+      grouping.split(
+          group -> groupByCommonestKeys(group.rows(), burstClassifier(group.rows())),
+          Integer.MAX_VALUE);
+      grouping.split(
+          group -> groupByCommonestKeys(group.rows(), RowGrouping::describeEdits), maxGroups);
     }
-    for (int before = 0; before != grouping.groups.size(); ) {
-      before = grouping.groups.size();
-      grouping.split(group -> groupBy(group.rows(), group::nextSegment), limit);
+    for (int previousCount = 0; previousCount != grouping.groups.size(); ) {
+      previousCount = grouping.groups.size();
+      grouping.split(group -> groupBy(group.rows(), group::nextSegment), maxGroups);
     }
     return grouping.groups.stream()
         .sorted(
@@ -78,17 +81,17 @@ final class RowGrouping {
   }
 
   /**
-   * Splits each group with {@code splitter}, unless that would make more than {@code limit} groups.
-   * Small groups are split first, so that a few policies are still shown separately beside many
-   * users.
+   * Splits each group with {@code splitter}, unless that would make more than {@code maxGroups}
+   * groups. Small groups are split first, so that a few policies are still shown separately beside
+   * many users.
    */
-  private void split(Function<RowGroup, Collection<List<Row>>> splitter, int limit) {
+  private void split(Function<RowGroup, Collection<List<Row>>> splitter, int maxGroups) {
     List<RowGroup> result = new ArrayList<>();
     int count = groups.size();
     for (RowGroup group :
         groups.stream().sorted(Comparator.comparingInt(RowGroup::size)).toList()) {
       Collection<List<Row>> parts = splitter.apply(group);
-      if (parts.size() > 1 && count + parts.size() - 1 <= limit) {
+      if (parts.size() > 1 && count + parts.size() - 1 <= maxGroups) {
         count += parts.size() - 1;
         result.addAll(asGroups(parts));
       } else {
@@ -99,18 +102,22 @@ final class RowGrouping {
   }
 
   /**
-   * Partitions rows by the value of {@code key}. The {@code MAX_PATTERNS} most common values get a
-   * partition each. Values with at most {@code MAX_TINY_GROUP_ROWS} rows share one partition, and
-   * all remaining values share another.
+   * Partitions rows by the value of {@code classifier}. The {@code MAX_SEPARATE_KEYS} most common
+   * values get a partition each. Values with at most {@code MAX_TINY_GROUP_ROWS} rows share one
+   * partition, and all remaining values share another.
    */
-  private static Collection<List<Row>> byPattern(List<Row> rows, Function<Row, Object> key) {
+  private static Collection<List<Row>> groupByCommonestKeys(
+      List<Row> rows, Function<Row, Object> classifier) {
     List<List<Row>> parts =
-        groupBy(rows, key).stream().sorted(Comparator.comparingInt(part -> -part.size())).toList();
+        groupBy(rows, classifier).stream()
+            .sorted(Comparator.comparingInt(part -> -part.size()))
+            .toList();
     IdentityHashMap<Row, Integer> ranks = new IdentityHashMap<>();
     for (int rank = 0; rank < parts.size(); rank++) {
       for (Row row : parts.get(rank)) {
         ranks.put(
-            row, parts.get(rank).size() <= MAX_TINY_GROUP_ROWS ? -1 : Math.min(rank, MAX_PATTERNS));
+            row,
+            parts.get(rank).size() <= MAX_TINY_GROUP_ROWS ? -1 : Math.min(rank, MAX_SEPARATE_KEYS));
       }
     }
     return groupBy(rows, row -> ranks.getOrDefault(row, -1));
@@ -120,41 +127,45 @@ final class RowGrouping {
    * Returns a function that maps a row to the start times of the bursts in which its item was
    * written. A burst is a series of writes that are at most {@code BURST_GAP} apart.
    */
-  private static Function<Row, Object> burstsOf(List<Row> rows) {
-    NavigableSet<Instant> starts = new TreeSet<>();
-    Instant end = Instant.MIN;
+  private static Function<Row, Object> burstClassifier(List<Row> rows) {
+    NavigableSet<Instant> burstStarts = new TreeSet<>();
+    Instant burstEnd = Instant.MIN;
     for (Instant time :
         rows.stream()
-            .flatMap(row -> row.times().stream())
+            .flatMap(row -> row.writeTimes().stream())
             .map(Times.Written::time)
             .sorted()
             .toList()) {
-      if (time.isAfter(end)) {
-        starts.add(time);
+      if (time.isAfter(burstEnd)) {
+        burstStarts.add(time);
       }
-      end = time.plus(BURST_GAP);
+      burstEnd = time.plus(BURST_GAP);
     }
     return row ->
-        row.times().stream().map(written -> starts.floor(written.time())).distinct().toList();
+        row.writeTimes().stream()
+            .map(writeTime -> burstStarts.floor(writeTime.time()))
+            .distinct()
+            .toList();
   }
 
   /** Returns the noun for a row's kind of item. */
-  static String kindOf(Row row) {
-    Matcher kind = KIND.matcher(row.path());
-    return IdentityPath.byName(row.path())
+  static String itemNounOf(Row row) {
+    Matcher kind = ITEM_KIND_PATTERN.matcher(row.path());
+    return IdentityPath.parseIfByName(row.path())
         .map(IdentityPath::kind)
         .orElseGet(
             () -> kind.find() ? Objects.requireNonNullElse(kind.group(1), "policy") : "item");
   }
 
-  static List<String> editOf(Row row) {
-    return Stream.concat(row.edits(), row.policyDiff(Layout.PLAIN).stream().map(Line::text))
+  static List<String> describeEdits(Row row) {
+    return Stream.concat(
+            row.describeEdits(), row.policyDiffLines(Layout.PLAIN).stream().map(Line::text))
         .toList();
   }
 
-  private static Collection<List<Row>> groupBy(List<Row> rows, Function<Row, Object> key) {
+  private static Collection<List<Row>> groupBy(List<Row> rows, Function<Row, Object> classifier) {
     return rows.stream()
-        .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()))
+        .collect(Collectors.groupingBy(classifier, LinkedHashMap::new, Collectors.toList()))
         .values();
   }
 

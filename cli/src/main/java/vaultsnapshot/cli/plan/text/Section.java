@@ -16,22 +16,22 @@ import vaultsnapshot.cli.terminal.TextKind;
  *
  * @param isRisky whether the section's rows have priority for screen space when the plan is
  *     shortened
- * @param shared the messages that apply to all of the section's rows, which are printed once below
- *     them
- * @param commands the command that reverts each row, if the rows share one sentence of advice
+ * @param sharedMessages the messages that apply to all of the section's rows, which are printed
+ *     once below them
+ * @param revertCommands the command that reverts each row, if the rows share one sentence of advice
  * @param isInline whether the rows' paths follow the heading on its line
  */
 record Section(
     String title,
     boolean isRisky,
     List<Row> rows,
-    List<String> shared,
-    List<String> commands,
+    List<String> sharedMessages,
+    List<String> revertCommands,
     boolean isInline) {
   private static final int MAX_CONDENSED_ROWS = 10;
 
-  Section(String title, boolean isRisky, List<Row> rows, List<String> shared) {
-    this(title, isRisky, rows, shared, List.of(), false);
+  Section(String title, boolean isRisky, List<Row> rows, List<String> sharedMessages) {
+    this(title, isRisky, rows, sharedMessages, List.of(), false);
   }
 
   Section(String title, boolean isRisky, List<Row> rows) {
@@ -42,12 +42,17 @@ record Section(
    * Returns a copy of the section whose shared messages are cut down to the reason: the first line
    * of the first message, without a final sentence that introduces a command.
    */
-  Section reasonOnly() {
-    if (shared.isEmpty()) {
+  Section withReasonOnly() {
+    if (sharedMessages.isEmpty()) {
       return new Section(title, isRisky, rows);
     }
     String reason =
-        shared.getFirst().lines().findFirst().orElse("").replaceFirst("(?<=\\.) [^.]*:$", "");
+        sharedMessages
+            .getFirst()
+            .lines()
+            .findFirst()
+            .orElse("")
+            .replaceFirst("(?<=\\.) [^.]*:$", "");
     return new Section(title, isRisky, rows, List.of(reason));
   }
 
@@ -61,41 +66,42 @@ record Section(
         rows.stream()
             .allMatch(row ->
                 row.marker() == Row.Marker.UNTOUCHED
-                    && row.notes().get().isEmpty()
-                    && (row.fields().isEmpty() || !outputMode.prints(TextKind.EXPLANATION)));
+                    && row.notesSupplier().get().isEmpty()
+                    && (row.fields().isEmpty()
+                        || !outputMode.printsOnScreen(TextKind.EXPLANATION)));
     return needsOnlyPaths
-        ? new Section(title, isRisky, rows, shared, List.of(), true)
+        ? new Section(title, isRisky, rows, sharedMessages, List.of(), true)
         : withSharedAdvice();
   }
 
   private Section withSharedAdvice() {
-    List<Row> shorter = new ArrayList<>();
-    List<String> found = new ArrayList<>();
+    List<Row> rowsWithoutAdvice = new ArrayList<>();
+    List<String> rowCommands = new ArrayList<>();
     for (Row row : rows) {
-      List<String> notes = row.notes().get();
+      List<String> notes = row.notesSupplier().get();
       Optional<String> command =
-          notes.isEmpty() ? Optional.empty() : MergeSkipTexts.onlyCommand(notes.getLast());
+          notes.isEmpty() ? Optional.empty() : MergeSkipTexts.extractSoleCommand(notes.getLast());
       if (command.isEmpty() || rows.size() == 1) {
         return this;
       }
-      found.add(command.get());
-      shorter.add(row.withNotes(notes.subList(0, notes.size() - 1)));
+      rowCommands.add(command.get());
+      rowsWithoutAdvice.add(row.withNotes(notes.subList(0, notes.size() - 1)));
     }
-    return new Section(title, isRisky, shorter, shared, found, false);
+    return new Section(title, isRisky, rowsWithoutAdvice, sharedMessages, rowCommands, false);
   }
 
   List<Line> footer(Layout layout) {
     List<Line> lines = new ArrayList<>();
-    for (String note : shared) {
+    for (String note : sharedMessages) {
       lines.addAll(
           Line.wrap(
               "    ", (lines.isEmpty() ? "For each of these: " : "") + note, Colour.NONE, layout));
     }
-    if (!commands.isEmpty()) {
+    if (!revertCommands.isEmpty()) {
       lines.addAll(
           Line.wrap(
               "    ",
-              "To revert one anyway, run its command:\n" + String.join("\n", commands),
+              "To revert one anyway, run its command:\n" + String.join("\n", revertCommands),
               Colour.NONE,
               layout));
     }
@@ -104,7 +110,7 @@ record Section(
 
   private List<Line> headingAndRows(Layout layout) {
     if (isInline) {
-      String paths = SafeText.words(rows.stream().map(Row::path).toList());
+      String paths = SafeText.quoteAndJoin(rows.stream().map(Row::path).toList());
       return Line.wrap("", "%s (%d): %s".formatted(title, rows.size(), paths), Colour.NONE, layout);
     }
     List<Line> lines = new ArrayList<>(heading(layout));
@@ -117,7 +123,7 @@ record Section(
   }
 
   /** Returns all rows with all details. An empty line follows each section. */
-  static List<Line> unfolded(List<Section> sections, Layout layout) {
+  static List<Line> renderUnfolded(List<Section> sections, Layout layout) {
     List<Line> lines = new ArrayList<>();
     for (Section section : sections) {
       lines.addAll(section.headingAndRows(layout));

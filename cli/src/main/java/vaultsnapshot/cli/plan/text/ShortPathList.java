@@ -15,8 +15,8 @@ public final class ShortPathList {
       return "";
     }
 
-    String first = String.join(", ", printablePaths.subList(0, Math.min(count, MAX_PATHS)));
-    String more = count > MAX_PATHS ? ", ..." : "";
-    return "%s (%d): %s%s".formatted(label, count, first, more);
+    String firstPaths = String.join(", ", printablePaths.subList(0, Math.min(count, MAX_PATHS)));
+    String ellipsis = count > MAX_PATHS ? ", ..." : "";
+    return "%s (%d): %s%s".formatted(label, count, firstPaths, ellipsis);
   }
 }

@@ -15,43 +15,46 @@ import vaultsnapshot.recovery.plan.TimeWindow;
 
 /** Formats the times in a plan. All are in UTC. */
 public final class Times {
-  private static final DateTimeFormatter FULL =
+  private static final DateTimeFormatter DATE_TIME_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   private Times() {}
 
-  static String full(Instant time) {
-    return inUtc(time) + " UTC";
+  static String formatWithZone(Instant time) {
+    return formatWithoutZone(time) + " UTC";
   }
 
   /** Formats the time in a note, which can be any text if someone has edited a saved plan. */
-  static String full(String time) {
+  static String formatWithZone(String time) {
     try {
-      return full(Instant.parse(time));
-    } catch (DateTimeException edited) {
-      return SafeText.word(time);
+      return formatWithZone(Instant.parse(time));
+    } catch (DateTimeException notATimestamp) {
+      return SafeText.quote(time);
     }
   }
 
   /** Formats a time for a place that already names the time zone. */
-  public static String inUtc(Instant time) {
-    return FULL.format(time);
+  public static String formatWithoutZone(Instant time) {
+    return DATE_TIME_FORMAT.format(time);
   }
 
-  public static String withAge(Instant time, Instant now) {
+  public static String formatWithAge(Instant time, Instant now) {
     Duration age = Duration.between(time, now);
-    return age.toMinutes() < 1 ? full(time) : full(time) + ", " + Amounts.ago(age);
+    return age.toMinutes() < 1
+        ? formatWithZone(time)
+        : formatWithZone(time) + ", " + Amounts.ago(age);
   }
 
   /** Describes an interval that starts on the day in a plan's header. */
-  public static String between(Instant start, Instant end) {
-    return "between %s and %s".formatted(brief(start, start), brief(end, start));
+  public static String describeInterval(Instant start, Instant end) {
+    return "between %s and %s"
+        .formatted(formatOmittingSameDate(start, start), formatOmittingSameDate(end, start));
   }
 
   /** Describes the times outside a window, as in "outside 13:40-13:45" or "before 13:40". */
   static String describeOutside(TimeWindow window) {
-    Optional<String> start = window.start().map(time -> asTyped(time, window));
-    Optional<String> end = window.end().map(time -> asTyped(time, window));
+    Optional<String> start = window.start().map(time -> formatWindowBound(time, window));
+    Optional<String> end = window.end().map(time -> formatWindowBound(time, window));
     if (start.isPresent() && end.isPresent()) {
       return "outside " + start.get() + "-" + end.get();
     }
@@ -61,31 +64,40 @@ public final class Times {
         .orElse("outside the requested times");
   }
 
-  private static String asTyped(Instant time, TimeWindow window) {
-    return brief(time, window.start().orElse(time)).replaceFirst(":00$", "");
+  private static String formatWindowBound(Instant time, TimeWindow window) {
+    return formatOmittingSameDate(time, window.start().orElse(time)).replaceFirst(":00$", "");
   }
 
   /** The time at which an item was written, and that time formatted for a plan. */
   record Written(Instant time, String text) {}
 
-  static List<Written> written(List<Instant> times, PlanReport report) {
-    Instant day =
+  static List<Written> formatWriteTimes(List<Instant> times, PlanReport report) {
+    Instant referenceTime =
         report
             .window()
             .start()
             .or(report.window()::end)
             .or(() -> report.snapshots().stream().map(PlanReport.Snapshot::takenAt).findFirst())
             .orElse(Instant.EPOCH);
-    return times.stream().sorted().map(time -> new Written(time, brief(time, day))).toList();
+    return times.stream()
+        .sorted()
+        .map(time -> new Written(time, formatOmittingSameDate(time, referenceTime)))
+        .toList();
   }
 
-  /** Shortens an ISO time on the same day as {@code other}. Any other text is returned as is. */
-  static String withoutDate(String text, Instant other) {
-    return text.replaceFirst("^" + other.atZone(ZoneOffset.UTC).toLocalDate() + "T(.*)Z$", "$1");
+  /**
+   * Shortens an ISO time on the same day as {@code referenceTime}. Any other text is returned as
+   * is.
+   */
+  static String withoutDate(String text, Instant referenceTime) {
+    return text.replaceFirst(
+        "^" + referenceTime.atZone(ZoneOffset.UTC).toLocalDate() + "T(.*)Z$", "$1");
   }
 
-  /** Formats a time, without its date if {@code other} is on the same day. */
-  private static String brief(Instant time, Instant other) {
-    return FULL.format(time).replace(FULL.format(other).replaceFirst(" .*", " "), "");
+  /** Formats a time, without its date if {@code referenceTime} is on the same day. */
+  private static String formatOmittingSameDate(Instant time, Instant referenceTime) {
+    return DATE_TIME_FORMAT
+        .format(time)
+        .replace(DATE_TIME_FORMAT.format(referenceTime).replaceFirst(" .*", " "), "");
   }
 }

@@ -11,14 +11,14 @@ import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
  * @param ids the item's IDs. An item that was deleted and created again can have two
  * @param paths the item's Vault paths in both snapshots, including the namespace. For a mount's
  *     tuning settings, also the mount's path
- * @param policy the old and new policy text, if the item is a policy
+ * @param policyTexts the old and new policy text, if the item is a policy
  */
 public record ChangedItem(
     Change change,
     ParsedStorageKey parsedKey,
     Set<String> ids,
     Set<String> paths,
-    Optional<PolicyTexts> policy) {
+    Optional<PolicyTexts> policyTexts) {
   /**
    * A policy's text in the first and in the second snapshot. The text is empty where the policy
    * doesn't exist.

@@ -56,7 +56,7 @@ final class ComparedSnapshot implements Closeable {
   }
 
   /** Returns the path that the other snapshot's item would have here, if this one has its mount. */
-  Optional<String> translatePath(ParsedStorageKey parsedKey, String path) {
+  Optional<String> correspondingPath(ParsedStorageKey parsedKey, String path) {
     return keyParser.hasUserMount(parsedKey.mountStoragePrefix())
             && path.startsWith(parsedKey.mountPath())
         ? Optional.of(
@@ -65,17 +65,17 @@ final class ComparedSnapshot implements Closeable {
         : Optional.empty();
   }
 
-  byte[] content() throws IOException {
+  byte[] readContent() throws IOException {
     byte[] value = reader.value();
     return Keyring.isEncrypted(value) ? snapshot.keyring().decrypt(reader.key(), value) : value;
   }
 
-  List<ItemPart> parts(ParsedStorageKey parsedKey) throws IOException {
-    return RecordReader.read(parsedKey, content(), takenAt);
+  List<ItemPart> readParts(ParsedStorageKey parsedKey) throws IOException {
+    return RecordReader.read(parsedKey, readContent(), takenAt);
   }
 
   /** Rereads the items under the given storage prefixes. */
-  void search(Collection<String> prefixes, Consumer<ItemPart> receiver) throws IOException {
+  void scanItemParts(Collection<String> prefixes, Consumer<ItemPart> receiver) throws IOException {
     snapshot.scan(
         prefixes,
         (key, content) ->

@@ -15,13 +15,13 @@ import vaultsnapshot.recovery.snapshot.items.ItemComparison;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 
 /**
- * The parts of an item that its main storage record holds in the first ({@code old}) and the second
- * snapshot ({@code after}). Both are empty if only the item's other records differ.
+ * The parts of an item that its main storage record holds in the first ({@code partBefore}) and the
+ * second snapshot ({@code partAfter}). Both are empty if only the item's other records differ.
  */
 final class DifferingItem {
   private final ItemPart firstSeenPart;
-  Optional<ItemPart> old = Optional.empty();
-  Optional<ItemPart> after = Optional.empty();
+  Optional<ItemPart> partBefore = Optional.empty();
+  Optional<ItemPart> partAfter = Optional.empty();
 
   DifferingItem(ItemPart firstSeenPart) {
     this.firstSeenPart = firstSeenPart;
@@ -31,11 +31,11 @@ final class DifferingItem {
    * Returns the part that gives the item its path and type: the oldest main part, if it has one.
    */
   ItemPart leadingPart() {
-    return old.or(() -> after).orElse(firstSeenPart);
+    return partBefore.or(() -> partAfter).orElse(firstSeenPart);
   }
 
   Stream<ItemPart> presentMainParts() {
-    return Stream.concat(old.stream(), after.stream());
+    return Stream.concat(partBefore.stream(), partAfter.stream());
   }
 
   /**
@@ -43,7 +43,7 @@ final class DifferingItem {
    * part from another of its records if there are none. The same part can appear twice.
    */
   Stream<ItemPart> mainPartsOrFallback() {
-    return Stream.concat(Stream.of(leadingPart()), after.stream());
+    return Stream.concat(Stream.of(leadingPart()), partAfter.stream());
   }
 
   Set<String> paths() {
@@ -52,19 +52,21 @@ final class DifferingItem {
         .collect(Collectors.toSet());
   }
 
-  Optional<ChangedItem.PolicyTexts> policy() {
+  Optional<ChangedItem.PolicyTexts> policyTexts() {
     return leadingPart()
         .type()
         .fieldRules()
-        .document()
+        .policyTextField()
         .map(field ->
             new ChangedItem.PolicyTexts(
-                old.flatMap(part -> Json.text(part.fields(), field)).orElse(""),
-                after.flatMap(part -> Json.text(part.fields(), field)).orElse("")));
+                partBefore.flatMap(part -> Json.text(part.fields(), field)).orElse(""),
+                partAfter.flatMap(part -> Json.text(part.fields(), field)).orElse("")));
   }
 
-  boolean isUpgraded() {
-    return old.isPresent() && after.isPresent() && KvUpgrades.isUpgrade(old.get(), after.get());
+  boolean wasUpgradedToKvV2() {
+    return partBefore.isPresent()
+        && partAfter.isPresent()
+        && KvUpgrades.isUpgrade(partBefore.get(), partAfter.get());
   }
 
   /**
@@ -72,10 +74,10 @@ final class DifferingItem {
    * is unknown, or no later than in the first snapshot.
    */
   Optional<Instant> changedAt() {
-    Optional<Instant> earlier = old.flatMap(ItemPart::changedAt);
-    return after
+    Optional<Instant> earlierChangeTime = partBefore.flatMap(ItemPart::changedAt);
+    return partAfter
         .flatMap(ItemPart::changedAt)
-        .filter(time -> earlier.map(time::isAfter).orElse(true))
+        .filter(time -> earlierChangeTime.map(time::isAfter).orElse(true))
         .map(time -> time.truncatedTo(SECONDS));
   }
 
@@ -83,14 +85,14 @@ final class DifferingItem {
     if (hasDefaults()) {
       return Kind.CHANGED;
     }
-    if (old.isEmpty() || after.isEmpty()) {
-      return old.isEmpty() ? Kind.ADDED : Kind.DELETED;
+    if (partBefore.isEmpty() || partAfter.isEmpty()) {
+      return partBefore.isEmpty() ? Kind.ADDED : Kind.DELETED;
     }
-    boolean deleted = after.get().isSoftDeleted();
-    if (deleted == old.get().isSoftDeleted()) {
+    boolean isSoftDeletedAfter = partAfter.get().isSoftDeleted();
+    if (isSoftDeletedAfter == partBefore.get().isSoftDeleted()) {
       return Kind.CHANGED;
     }
-    return deleted ? Kind.DELETED : Kind.ADDED;
+    return isSoftDeletedAfter ? Kind.DELETED : Kind.ADDED;
   }
 
   /** Returns whether the item is a setting that has default values while it has no record. */
@@ -100,16 +102,16 @@ final class DifferingItem {
 
   /** Compares the item's fields. The first snapshot can be the newer one. */
   ItemComparison compareFields(ComparedSnapshot first, ComparedSnapshot second) {
-    if (old.isPresent() && after.isPresent()) {
+    if (partBefore.isPresent() && partAfter.isPresent()) {
       return first.takenAt.isAfter(second.takenAt)
-          ? ItemComparison.backward(after.get(), old.get())
-          : ItemComparison.forward(old.get(), after.get());
+          ? ItemComparison.backward(partAfter.get(), partBefore.get())
+          : ItemComparison.forward(partBefore.get(), partAfter.get());
     }
     if (!hasDefaults()) {
       return new ItemComparison(List.of(), false);
     }
-    JsonObject oldFields = old.map(ItemPart::fields).orElse(Json.of());
-    JsonObject newFields = after.map(ItemPart::fields).orElse(Json.of());
+    JsonObject oldFields = partBefore.map(ItemPart::fields).orElse(Json.of());
+    JsonObject newFields = partAfter.map(ItemPart::fields).orElse(Json.of());
     return new ItemComparison(
         leadingPart().type().fieldRules().changesBetween(oldFields, newFields), false);
   }

@@ -29,7 +29,7 @@ final class ExpiredSecrets {
    * The KV metadata in the first snapshot of the secrets that were due to expire before the second,
    * by storage key.
    */
-  private final Map<String, byte[]> due = new ConcurrentHashMap<>();
+  private final Map<String, byte[]> expiringMetadata = new ConcurrentHashMap<>();
 
   ExpiredSecrets(ComparedSnapshot before, ComparedSnapshot after, Scope scope) throws IOException {
     this.before = before;
@@ -39,8 +39,8 @@ final class ExpiredSecrets {
     for (NamespacedMount engine : mounts.all()) {
       String prefix = mounts.storagePrefixOf(engine);
       if (after.keyParser.hasUserMount(prefix)
-          && (scope.touches(engine.pathText())
-              || scope.touches(after.keyParser.parse(prefix).mountPath()))) {
+          && (scope.overlaps(engine.pathText())
+              || scope.overlaps(after.keyParser.parse(prefix).mountPath()))) {
         KvMount.of(engine.entry(), mounts.namespaceContaining(engine))
             .filter(KvMount::isVersioned)
             .ifPresent(mount -> metadataPrefixes.add(mount.listingStoragePrefix()));
@@ -49,11 +49,11 @@ final class ExpiredSecrets {
   }
 
   /**
-   * Finds the KV secrets in the first snapshot that were due to expire by {@code until}. If there
+   * Finds the KV secrets in the first snapshot that were due to expire by {@code cutoff}. If there
    * may be any, that requires decrypting all KV metadata.
    */
-  void findDue(Instant until) throws IOException {
-    if (!before.snapshot.deletionTimes().mayHaveAnyBetween(before.takenAt, until)) {
+  void collectExpiringBy(Instant cutoff) throws IOException {
+    if (!before.snapshot.deletionTimes().mayHaveAnyBetween(before.takenAt, cutoff)) {
       return;
     }
     before.snapshot.scanInParallel(
@@ -61,8 +61,8 @@ final class ExpiredSecrets {
         (key, content) -> {
           byte[] metadata = content.read();
           KvMetadata secret = KvMetadata.read(key, metadata);
-          if (secret.isDeleted(until) && !secret.isDeleted(before.takenAt)) {
-            due.put(key, metadata);
+          if (secret.isDeleted(cutoff) && !secret.isDeleted(before.takenAt)) {
+            expiringMetadata.put(key, metadata);
           }
         });
   }
@@ -71,24 +71,24 @@ final class ExpiredSecrets {
    * Returns the KV secrets that were due to expire and whose metadata is the same in both
    * snapshots. Secrets whose metadata has changed are reported by {@code SnapshotComparer} instead.
    */
-  List<ChangedItem> confirmDue() throws IOException {
-    List<ChangedItem> found = new ArrayList<>();
+  List<ChangedItem> findExpiredUnchanged() throws IOException {
+    List<ChangedItem> expiredSecrets = new ArrayList<>();
     after.snapshot.scan(
-        due.keySet(),
+        expiringMetadata.keySet(),
         (key, content) -> {
-          byte[] metadata = due.get(key);
+          byte[] metadata = expiringMetadata.get(key);
           if (metadata != null && Arrays.equals(metadata, content.read())) {
-            describe(before.keyParser.parse(key), KvMetadata.read(key, metadata))
-                .ifPresent(found::add);
+            toChangeIfInScope(before.keyParser.parse(key), KvMetadata.read(key, metadata))
+                .ifPresent(expiredSecrets::add);
           }
         });
-    return found;
+    return expiredSecrets;
   }
 
-  private Optional<ChangedItem> describe(ParsedStorageKey parsedKey, KvMetadata secret) {
+  private Optional<ChangedItem> toChangeIfInScope(ParsedStorageKey parsedKey, KvMetadata secret) {
     String path = parsedKey.mountPath() + secret.name();
     if (!scope.contains(path)
-        && after.translatePath(parsedKey, path).filter(scope::contains).isEmpty()) {
+        && after.correspondingPath(parsedKey, path).filter(scope::contains).isEmpty()) {
       return Optional.empty();
     }
     Change change =

@@ -30,75 +30,76 @@ final class ItemChangeCollector {
   static final String UNCHANGED_REWRITES = "rewrites";
 
   /** The names of the fields whose values are lists of entity or group IDs. */
-  private static final Set<String> REFERENCES = Set.of("members", "parent_groups");
+  private static final Set<String> ID_LIST_FIELDS = Set.of("members", "parent_groups");
 
   /**
    * The number of entries in each mount that only one snapshot has, by the mount's storage prefix.
    */
-  private final Map<String, Long> mountEntries = new HashMap<>();
+  private final Map<String, Long> entryCountsByMount = new HashMap<>();
 
   private final ComparedSnapshot before;
   private final ComparedSnapshot after;
-  private final Consumer<String> routineChangeCounts;
+  private final Consumer<String> countRoutineChange;
   private final Map<String, DifferingItem> items = new LinkedHashMap<>();
   private final Map<String, Version> versions = new HashMap<>();
 
-  private final SecretIdCounts secretIds;
+  private final SecretIdCounts secretIdCounts;
 
   /** The names of entities and groups by their IDs. */
-  private final Map<String, String> names = new HashMap<>();
+  private final Map<String, String> identityNames = new HashMap<>();
 
   private record Version(ParsedStorageKey parsedKey, Kind kind) {}
 
   ItemChangeCollector(
-      ComparedSnapshot before, ComparedSnapshot after, Consumer<String> routineChangeCounts) {
+      ComparedSnapshot before, ComparedSnapshot after, Consumer<String> countRoutineChange) {
     this.before = before;
     this.after = after;
-    this.routineChangeCounts = routineChangeCounts;
-    this.secretIds = new SecretIdCounts(before, after);
+    this.countRoutineChange = countRoutineChange;
+    this.secretIdCounts = new SecretIdCounts(before, after);
   }
 
   /**
    * Compares the item parts that one storage record holds in the first and the second snapshot, and
    * keeps those that differ.
    */
-  void add(List<ItemPart> old, List<ItemPart> now) {
-    Map<String, ItemPart> unmatched = new LinkedHashMap<>();
-    now.forEach(part -> unmatched.put(part.id(), part));
+  void add(List<ItemPart> old, List<ItemPart> newParts) {
+    Map<String, ItemPart> unmatchedParts = new LinkedHashMap<>();
+    newParts.forEach(part -> unmatchedParts.put(part.id(), part));
     boolean differs = false;
     for (ItemPart part : old) {
-      ItemPart match = unmatched.get(part.id());
+      ItemPart match = unmatchedParts.get(part.id());
       if (match != null && Json.isIdentical(part.fields(), match.fields())) {
-        unmatched.remove(part.id());
+        unmatchedParts.remove(part.id());
       } else {
         keepFromFirst(part);
         differs = true;
       }
     }
-    unmatched.values().forEach(this::keepFromSecond);
-    if (!differs && unmatched.isEmpty()) {
-      routineChangeCounts.accept(UNCHANGED_REWRITES);
+    unmatchedParts.values().forEach(this::keepFromSecond);
+    if (!differs && unmatchedParts.isEmpty()) {
+      countRoutineChange.accept(UNCHANGED_REWRITES);
     }
   }
 
   private void keepFromFirst(ItemPart part) {
     DifferingItem item = register(part);
     if (part.isMain()) {
-      item.old = Optional.of(part);
+      item.partBefore = Optional.of(part);
     }
   }
 
   private void keepFromSecond(ItemPart part) {
     DifferingItem item = register(part);
     if (part.isMain()) {
-      item.after = Optional.of(part);
+      item.partAfter = Optional.of(part);
     }
   }
 
   private DifferingItem register(ItemPart part) {
-    part.secretIdPrefix().ifPresent(secretIds::addChangedRole);
+    part.secretIdPrefix().ifPresent(secretIdCounts::addChangedRole);
     if (part.type().form() == Form.IDENTITIES) {
-      Json.text(part.fields(), "name").ifPresent(name -> names.putIfAbsent(part.id(), name));
+      Json.text(part.fields(), "name")
+          .ifPresent(name -> identityNames.putIfAbsent(part.id(), name));
     }
     return items.computeIfAbsent(part.id(), _ -> new DifferingItem(part));
   }
@@ -111,16 +112,16 @@ final class ItemChangeCollector {
   /** Counts a record of a mount that only one snapshot has. */
   void countMountEntry(ParsedStorageKey parsedKey) {
     long count = parsedKey.type().form().isUserItem() ? 1 : 0;
-    mountEntries.merge(parsedKey.mountStoragePrefix(), count, Long::sum);
+    entryCountsByMount.merge(parsedKey.mountStoragePrefix(), count, Long::sum);
   }
 
   /**
    * Counts a secret ID that only one snapshot has. See {@link
-   * SecretIdCounts#countAndTestDestroyed}.
+   * SecretIdCounts#countAndCheckDestroyed}.
    */
-  boolean countSecretIdAndTestDestroyed(ParsedStorageKey parsedKey, ComparedSnapshot side)
+  boolean countSecretIdAndCheckDestroyed(ParsedStorageKey parsedKey, ComparedSnapshot side)
       throws IOException {
-    return secretIds.countAndTestDestroyed(parsedKey, side);
+    return secretIdCounts.countAndCheckDestroyed(parsedKey, side);
   }
 
   /**
@@ -131,25 +132,25 @@ final class ItemChangeCollector {
     // Complete the items first, because the description needs their final parts.
     Map<String, String> salts = readSalts();
     pairNamesakes();
-    Set<String> enabledAgain = findMountsEnabledAgain();
-    findUnchangedItems();
-    Map<String, String> upgradedValues = hashUpgradedValues(salts);
+    Set<String> reusedMountPaths = findReusedMountPaths();
+    loadMemberNamesAndRoles();
+    Map<String, String> upgradedValueHashes = hashUpgradedKvValues(salts);
     // An OIDC key's clients show whether it was recreated or only rotated.
-    OidcClients.attachToKeys(before.snapshot, mainParts(item -> item.old));
-    OidcClients.attachToKeys(after.snapshot, mainParts(item -> item.after));
+    OidcClients.attachToKeys(before.snapshot, mainParts(item -> item.partBefore));
+    OidcClients.attachToKeys(after.snapshot, mainParts(item -> item.partAfter));
 
     ItemDescriber describer =
         new ItemDescriber(
             before,
             after,
-            routineChangeCounts,
-            secretIds,
-            names,
-            upgradedValues,
-            mountEntries,
-            enabledAgain);
-    long itemsOutside = emitItems(describer, scope, receiver);
-    return itemsOutside + emitStrayVersions(salts, scope, receiver);
+            countRoutineChange,
+            secretIdCounts,
+            identityNames,
+            upgradedValueHashes,
+            entryCountsByMount,
+            reusedMountPaths);
+    long outOfScopeItemCount = emitItems(describer, scope, receiver);
+    return outOfScopeItemCount + emitStrayVersions(salts, scope, receiver);
   }
 
   private List<ItemPart> mainParts(Function<DifferingItem, Optional<ItemPart>> partInSide) {
@@ -161,54 +162,58 @@ final class ItemChangeCollector {
     if (!scope.paths().isEmpty()) {
       items.values().forEach(item -> changedPaths.addAll(item.paths()));
     }
-    long outside = 0;
+    long outOfScopeCount = 0;
     for (DifferingItem item : items.values()) {
       Optional<Change> change = describer.describe(item, scope);
       if (change.isEmpty()) {
         continue;
       }
-      if (isIn(scope, item, change.get())
+      if (isInScope(scope, item, change.get())
           || isSelectedThroughMovedMount(scope, item, changedPaths)) {
         Set<String> ids = item.mainPartsOrFallback().map(ItemPart::id).collect(Collectors.toSet());
         receiver.accept(
             new ChangedItem(
-                change.get(), item.leadingPart().parsedKey(), ids, item.paths(), item.policy()));
+                change.get(),
+                item.leadingPart().parsedKey(),
+                ids,
+                item.paths(),
+                item.policyTexts()));
       } else {
-        outside++;
+        outOfScopeCount++;
       }
     }
-    return outside;
+    return outOfScopeCount;
   }
 
   private long emitStrayVersions(
       Map<String, String> salts, Scope scope, Consumer<ChangedItem> receiver) {
-    long outside = 0;
-    for (Version stray : strayVersions(salts)) {
-      String path = stray.parsedKey().path();
+    long outOfScopeCount = 0;
+    for (Version strayVersion : strayVersions(salts)) {
+      String path = strayVersion.parsedKey().path();
       if (scope.contains(path)) {
-        Change change = Change.of(stray.kind(), scope.relativize(path), Subject.RECORD);
-        receiver.accept(ChangedItem.of(change, stray.parsedKey()));
+        Change change = Change.of(strayVersion.kind(), scope.relativize(path), Subject.RECORD);
+        receiver.accept(ChangedItem.of(change, strayVersion.parsedKey()));
       } else {
-        outside++;
+        outOfScopeCount++;
       }
     }
-    return outside;
+    return outOfScopeCount;
   }
 
   /** Joins a deleted item and an added item that have the same name, but different IDs. */
   private void pairNamesakes() {
-    Map<String, DifferingItem> deleted = new HashMap<>();
+    Map<String, DifferingItem> deletedByName = new HashMap<>();
     for (DifferingItem item : items.values()) {
-      if (item.after.isEmpty() && item.leadingPart().type().form().isStoredById()) {
-        item.old.ifPresent(old -> deleted.put(old.nameKey(), item));
+      if (item.partAfter.isEmpty() && item.leadingPart().type().form().isStoredById()) {
+        item.partBefore.ifPresent(old -> deletedByName.put(old.nameKey(), item));
       }
     }
-    for (DifferingItem added : List.copyOf(items.values())) {
-      if (added.old.isEmpty() && added.leadingPart().type().form().isStoredById()) {
-        DifferingItem original = deleted.remove(added.leadingPart().nameKey());
+    for (DifferingItem addedItem : List.copyOf(items.values())) {
+      if (addedItem.partBefore.isEmpty() && addedItem.leadingPart().type().form().isStoredById()) {
+        DifferingItem original = deletedByName.remove(addedItem.leadingPart().nameKey());
         if (original != null) {
-          original.after = added.after;
-          items.remove(added.leadingPart().id());
+          original.partAfter = addedItem.partAfter;
+          items.remove(addedItem.leadingPart().id());
         }
       }
     }
@@ -218,17 +223,17 @@ final class ItemChangeCollector {
    * Finds the paths at which one mount was disabled and another enabled. These stay two separate
    * changes, because each mount has its own entries to count.
    */
-  private Set<String> findMountsEnabledAgain() {
-    Set<String> enabledAgain = new HashSet<>();
+  private Set<String> findReusedMountPaths() {
+    Set<String> reusedMountPaths = new HashSet<>();
     Set<String> paths = new HashSet<>();
     for (DifferingItem item : items.values()) {
       boolean isMount = item.leadingPart().type().form() == Form.MOUNTS;
       boolean isInOneSnapshot = item.presentMainParts().count() == 1;
       if (isMount && isInOneSnapshot && !paths.add(item.leadingPart().path())) {
-        enabledAgain.add(item.leadingPart().path());
+        reusedMountPaths.add(item.leadingPart().path());
       }
     }
-    return enabledAgain;
+    return reusedMountPaths;
   }
 
   /**
@@ -237,8 +242,8 @@ final class ItemChangeCollector {
    */
   private Map<String, String> readSalts() throws IOException {
     Map<String, String> salts = new HashMap<>();
-    addMissingSalts(salts, before, mainParts(item -> item.old));
-    addMissingSalts(salts, after, mainParts(item -> item.after));
+    addMissingSalts(salts, before, mainParts(item -> item.partBefore));
+    addMissingSalts(salts, after, mainParts(item -> item.partAfter));
     return salts;
   }
 
@@ -251,28 +256,28 @@ final class ItemChangeCollector {
             .filter(key -> !salts.containsKey(key))
             .collect(Collectors.toSet());
     side.snapshot
-        .readAll(keys)
+        .readRecords(keys)
         .forEach((key, salt) -> salts.put(key, new String(salt, StandardCharsets.UTF_8)));
   }
 
   /** Hashes the v2 value of each secret whose KV engine was upgraded between the snapshots. */
-  private Map<String, String> hashUpgradedValues(Map<String, String> salts) throws IOException {
-    List<DifferingItem> upgraded =
-        items.values().stream().filter(DifferingItem::isUpgraded).toList();
+  private Map<String, String> hashUpgradedKvValues(Map<String, String> salts) throws IOException {
+    List<DifferingItem> upgradedSecrets =
+        items.values().stream().filter(DifferingItem::wasUpgradedToKvV2).toList();
     List<ItemPart> old =
-        upgraded.stream()
-            .flatMap(item -> item.old.stream())
+        upgradedSecrets.stream()
+            .flatMap(item -> item.partBefore.stream())
             .filter(KvUpgrades::isVersioned)
             .toList();
-    List<ItemPart> now =
-        upgraded.stream()
-            .flatMap(item -> item.after.stream())
+    List<ItemPart> newParts =
+        upgradedSecrets.stream()
+            .flatMap(item -> item.partAfter.stream())
             .filter(KvUpgrades::isVersioned)
             .toList();
-    Map<String, String> upgradedValues =
+    Map<String, String> upgradedValueHashes =
         new HashMap<>(KvUpgrades.hashValues(before.snapshot, old, salts));
-    upgradedValues.putAll(KvUpgrades.hashValues(after.snapshot, now, salts));
-    return upgradedValues;
+    upgradedValueHashes.putAll(KvUpgrades.hashValues(after.snapshot, newParts, salts));
+    return upgradedValueHashes;
   }
 
   /**
@@ -280,13 +285,13 @@ final class ItemChangeCollector {
    * of destroyed secret IDs. The comparison didn't keep their storage records, which are unchanged,
    * because caching all unchanged records would take as much memory as the snapshot.
    */
-  private void findUnchangedItems() throws IOException {
-    Set<String> prefixesToSearch = new TreeSet<>(secretIds.rolePrefixesToSearch());
+  private void loadMemberNamesAndRoles() throws IOException {
+    Set<String> prefixesToSearch = new TreeSet<>(secretIdCounts.rolePrefixesToSearch());
     Set<String> memberIds = new HashSet<>();
     for (DifferingItem item : items.values()) {
       if (item.leadingPart().type().form() == Form.IDENTITIES) {
-        for (FieldChange field : item.compareFields(before, after).fields()) {
-          if (REFERENCES.contains(field.name())) {
+        for (FieldChange field : item.compareFields(before, after).fieldChanges()) {
+          if (ID_LIST_FIELDS.contains(field.name())) {
             memberIds.addAll(field.removed());
             memberIds.addAll(field.added());
             prefixesToSearch.add(item.leadingPart().parsedKey().mountStoragePrefix() + "packer/");
@@ -294,13 +299,13 @@ final class ItemChangeCollector {
         }
       }
     }
-    Set<String> ownerless = secretIds.prefixesWithoutRole();
-    before.search(
+    Set<String> prefixesWithoutRole = secretIdCounts.prefixesWithoutRole();
+    before.scanItemParts(
         prefixesToSearch,
         part -> {
           if (memberIds.contains(part.id())) {
-            Json.text(part.fields(), "name").ifPresent(name -> names.put(part.id(), name));
-          } else if (part.secretIdPrefix().filter(ownerless::remove).isPresent()) {
+            Json.text(part.fields(), "name").ifPresent(name -> identityNames.put(part.id(), name));
+          } else if (part.secretIdPrefix().filter(prefixesWithoutRole::remove).isPresent()) {
             // The role is the same in both snapshots, but is listed for its destroyed secret IDs.
             keepFromFirst(part);
             keepFromSecond(part);
@@ -308,7 +313,8 @@ final class ItemChangeCollector {
         });
     // The remaining secret IDs belong to roles that were deleted before the first snapshot, so
     // count their removal as routine.
-    ownerless.forEach(prefix -> routineChangeCounts.accept(SnapshotComparer.SECRET_IDS));
+    prefixesWithoutRole.forEach(
+        prefix -> countRoutineChange.accept(SnapshotComparer.SECRET_IDS_CATEGORY));
   }
 
   /**
@@ -336,16 +342,16 @@ final class ItemChangeCollector {
    */
   private boolean isSelectedThroughMovedMount(
       Scope scope, DifferingItem item, Set<String> changedPaths) {
-    return item.old
-        .filter(_ -> item.after.isEmpty())
-        .flatMap(old -> after.translatePath(old.parsedKey(), old.path()))
+    return item.partBefore
+        .filter(_ -> item.partAfter.isEmpty())
+        .flatMap(old -> after.correspondingPath(old.parsedKey(), old.path()))
         .filter(path -> scope.contains(path) && !changedPaths.contains(path))
         .isPresent();
   }
 
-  private static boolean isIn(Scope scope, DifferingItem item, Change change) {
+  private static boolean isInScope(Scope scope, DifferingItem item, Change change) {
     if (item.leadingPart().type().form() == Form.MOUNTS && change.kind() == Kind.CHANGED) {
-      return item.presentMainParts().anyMatch(part -> scope.touches(part.path()));
+      return item.presentMainParts().anyMatch(part -> scope.overlaps(part.path()));
     }
     return item.paths().stream().anyMatch(scope::contains);
   }

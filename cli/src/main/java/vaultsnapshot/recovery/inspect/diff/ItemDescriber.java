@@ -17,22 +17,22 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 /**
  * Describes the change of one item, or counts it as routine work.
  *
- * @param names the names of entities and groups, by ID
- * @param upgradedValues for each KV secret whose engine was upgraded to v2 between the snapshots,
- *     the hash of its v2 value, by item ID
- * @param mountEntries the number of entries in each mount that only one snapshot has, by storage
- *     prefix
- * @param enabledAgain the paths at which a mount was disabled, and another one enabled
+ * @param identityNames the names of entities and groups, by ID
+ * @param upgradedValueHashes for each KV secret whose engine was upgraded to v2 between the
+ *     snapshots, the hash of its v2 value, by item ID
+ * @param entryCountsByMount the number of entries in each mount that only one snapshot has, by
+ *     storage prefix
+ * @param reusedMountPaths the paths at which a mount was disabled, and another one enabled
  */
 record ItemDescriber(
     ComparedSnapshot before,
     ComparedSnapshot after,
-    Consumer<String> routineChangeCounts,
-    SecretIdCounts secretIds,
-    Map<String, String> names,
-    Map<String, String> upgradedValues,
-    Map<String, Long> mountEntries,
-    Set<String> enabledAgain) {
+    Consumer<String> countRoutineChange,
+    SecretIdCounts secretIdCounts,
+    Map<String, String> identityNames,
+    Map<String, String> upgradedValueHashes,
+    Map<String, Long> entryCountsByMount,
+    Set<String> reusedMountPaths) {
 
   /** Returns the item's change, or empty if it isn't worth listing. */
   Optional<Change> describe(DifferingItem item, Scope scope) {
@@ -40,9 +40,9 @@ record ItemDescriber(
     String path = scope.relativize(part.path());
     if (!part.isMain()) {
       // Only a secondary record of the item changed, such as the older versions of a transit key.
-      FieldChange data =
+      FieldChange secondaryRecordChange =
           FieldChange.of(part.parsedKey().relativeKey().replaceFirst("(?s)/.*", ""), true);
-      return Optional.of(Change.of(Kind.CHANGED, path, Subject.ITEM, data));
+      return Optional.of(Change.of(Kind.CHANGED, path, Subject.ITEM, secondaryRecordChange));
     }
     Kind kind = item.kind();
     if (part.type().form() == Form.TUNING && kind != Kind.CHANGED) {
@@ -50,33 +50,33 @@ record ItemDescriber(
     }
     Optional<String> routineWork = routineWorkOf(part, kind);
     if (routineWork.isPresent()) {
-      routineChangeCounts.accept(routineWork.get());
+      countRoutineChange.accept(routineWork.get());
       return Optional.empty();
     }
 
     ItemComparison comparison = compare(item);
     List<FieldChange> fields = listedFields(part, kind, comparison);
-    Optional<Long> secretIdCount = secretIds.countFor(item);
+    Optional<Long> secretIdCount = secretIdCounts.countFor(item);
     boolean isOnlyRewritten =
         kind == Kind.CHANGED && comparison.isSame() && secretIdCount.isEmpty();
     if (isOnlyRewritten) {
-      routineChangeCounts.accept(ItemChangeCollector.UNCHANGED_REWRITES);
+      countRoutineChange.accept(ItemChangeCollector.UNCHANGED_REWRITES);
       return Optional.empty();
     }
 
-    Optional<Long> entries =
+    Optional<Long> entryCount =
         isMount(part) && kind != Kind.CHANGED
-            ? Optional.of(mountEntries.getOrDefault(part.id(), 0L))
+            ? Optional.of(entryCountsByMount.getOrDefault(part.id(), 0L))
             : Optional.empty();
     boolean isCreatedAgain =
-        comparison.isRecreated() || (isMount(part) && enabledAgain.contains(part.path()));
+        comparison.isRecreated() || (isMount(part) && reusedMountPaths.contains(part.path()));
     return Optional.of(
         new Change(
             kind,
             path,
             subject(part),
             fields,
-            entries,
+            entryCount,
             secretIdCount,
             isCreatedAgain,
             item.changedAt()));
@@ -86,7 +86,7 @@ record ItemDescriber(
   private Optional<String> routineWorkOf(ItemPart part, Kind kind) {
     boolean isDeletedMount = isMount(part) && kind == Kind.DELETED;
     if (part.isCreatedByServer() && (kind == Kind.ADDED || isDeletedMount)) {
-      return Optional.of(isMount(part) ? ItemTable.BOOKKEEPING : "logins");
+      return Optional.of(isMount(part) ? ItemTable.BOOKKEEPING_CATEGORY : "logins");
     }
     boolean wasTidied =
         isRevocation(part) && kind == Kind.DELETED && part.isExpiredAt(after.takenAt);
@@ -98,7 +98,7 @@ record ItemDescriber(
       return List.of(
           FieldChange.of(kind == Kind.ADDED ? "revoked" : "no longer listed as revoked", false));
     }
-    return comparison.fields().stream().map(this::withNames).toList();
+    return comparison.fieldChanges().stream().map(this::withNames).toList();
   }
 
   private static boolean isMount(ItemPart part) {
@@ -121,26 +121,26 @@ record ItemDescriber(
   }
 
   private ItemComparison compare(DifferingItem item) {
-    if (item.isUpgraded()) {
-      String value = upgradedValues.get(item.leadingPart().id());
+    if (item.wasUpgradedToKvV2()) {
+      String upgradedHash = upgradedValueHashes.get(item.leadingPart().id());
       boolean isSame =
           item.presentMainParts()
-              .flatMap(part -> Json.text(part.fields(), ItemPart.DATA).stream())
-              .anyMatch(hash -> hash.equals(value));
+              .flatMap(part -> Json.text(part.fields(), ItemPart.CONTENT_HASH_FIELD).stream())
+              .anyMatch(hash -> hash.equals(upgradedHash));
       return new ItemComparison(
-          isSame ? List.of() : List.of(FieldChange.of(ItemPart.DATA, false)), false);
+          isSame ? List.of() : List.of(FieldChange.of(ItemPart.CONTENT_HASH_FIELD, false)), false);
     }
     return item.compareFields(before, after);
   }
 
   private FieldChange withNames(FieldChange field) {
     if (field.name().equals("aliases")) {
-      return field.withIdsAsNames(alias ->
+      return field.withIdsReplacedByNames(alias ->
           before
               .keyParser
               .describeAlias(alias)
               .orElseGet(() -> after.keyParser.describeAliasOrAccessor(alias)));
     }
-    return field.withIdsAsNames(id -> names.getOrDefault(id, id));
+    return field.withIdsReplacedByNames(id -> identityNames.getOrDefault(id, id));
   }
 }

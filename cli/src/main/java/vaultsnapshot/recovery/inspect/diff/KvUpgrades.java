@@ -32,22 +32,24 @@ final class KvUpgrades {
 
   /**
    * Returns the hash of each KV v2 secret's current value, by the secret's item ID. The hashes have
-   * the form that {@link ItemPart#DATA} uses for KV v1, so that the two can be compared.
+   * the form that {@link ItemPart#CONTENT_HASH_FIELD} uses for KV v1, so that the two can be
+   * compared.
    *
    * @param salts the mounts' salts, by storage key
    */
   static Map<String, String> hashValues(
       OpenSnapshot snapshot, List<ItemPart> secrets, Map<String, String> salts) throws IOException {
-    Map<String, String> ids = new HashMap<>();
+    Map<String, String> itemIdsByVersionKey = new HashMap<>();
     for (ItemPart secret : secrets) {
-      ids.put(secret.currentVersionKey(salts.getOrDefault(secret.saltKey(), "")), secret.id());
+      itemIdsByVersionKey.put(
+          secret.currentVersionKey(salts.getOrDefault(secret.saltKey(), "")), secret.id());
     }
     Map<String, String> hashes = new HashMap<>();
     snapshot.scan(
-        ids.keySet(),
+        itemIdsByVersionKey.keySet(),
         (key, content) ->
             hashes.put(
-                ids.get(key),
+                itemIdsByVersionKey.get(key),
                 Sha256.hex(
                     ProtobufMessage.read(
                         key, content.read(), version -> version.bytes(KvVersionField.DATA)))));

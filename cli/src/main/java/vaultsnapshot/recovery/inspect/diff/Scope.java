@@ -36,35 +36,36 @@ public record Scope(String namespace, List<String> paths) {
   }
 
   /** Returns those of the scope's paths that match at least one of the changed items. */
-  public List<String> pathsTouching(List<ChangedItem> items) {
-    List<String> touching = new ArrayList<>();
+  public List<String> pathsMatching(List<ChangedItem> items) {
+    List<String> matchingPaths = new ArrayList<>();
     for (String path : paths) {
-      Scope one = new Scope(namespace, path);
-      if (items.stream().anyMatch(one::selects)) {
-        touching.add(path);
+      Scope singlePathScope = new Scope(namespace, path);
+      if (items.stream().anyMatch(singlePathScope::selects)) {
+        matchingPaths.add(path);
       }
     }
-    return touching;
+    return matchingPaths;
   }
 
   private boolean selects(ChangedItem item) {
-    return touches(namespace + item.change().path())
-        || item.paths().stream().anyMatch(this::touches);
+    return overlaps(namespace + item.change().path())
+        || item.paths().stream().anyMatch(this::overlaps);
   }
 
-  private static boolean isUnder(String own, String fullPath) {
-    return fullPath.equals(own) || fullPath.startsWith(own.endsWith("/") ? own : own + "/");
+  private static boolean isUnder(String scopePath, String fullPath) {
+    return fullPath.equals(scopePath)
+        || fullPath.startsWith(scopePath.endsWith("/") ? scopePath : scopePath + "/");
   }
 
   /**
    * Returns whether the scope contains anything at or below a Vault path, which includes its
    * namespace.
    */
-  boolean touches(String prefix) {
-    boolean isAbove =
+  boolean overlaps(String prefix) {
+    boolean isParentOfScope =
         namespace.startsWith(prefix)
             || paths.stream().anyMatch(path -> (namespace + path).startsWith(prefix));
-    return contains(prefix) || (prefix.endsWith("/") && isAbove);
+    return contains(prefix) || (prefix.endsWith("/") && isParentOfScope);
   }
 
   /** Returns the path relative to the scope's namespace. */

@@ -18,8 +18,8 @@ final class SecretIdCounts {
   private final ComparedSnapshot before;
   private final ComparedSnapshot after;
   private final Set<String> prefixesOfChangedRoles = new HashSet<>();
-  private final Map<String, Long> addedOrDeleted = new HashMap<>();
-  private final Map<String, Long> destroyed = new HashMap<>();
+  private final Map<String, Long> addedOrDeletedCounts = new HashMap<>();
+  private final Map<String, Long> destroyedCounts = new HashMap<>();
   private final Set<String> rolePrefixesToSearch = new HashSet<>();
 
   SecretIdCounts(ComparedSnapshot before, ComparedSnapshot after) {
@@ -39,21 +39,21 @@ final class SecretIdCounts {
    * @return true if someone destroyed the secret ID; false if it is new, or may have expired or
    *     been used up, which is routine
    */
-  boolean countAndTestDestroyed(ParsedStorageKey parsedKey, ComparedSnapshot side)
+  boolean countAndCheckDestroyed(ParsedStorageKey parsedKey, ComparedSnapshot side)
       throws IOException {
     String prefix = parsedKey.secretIdPrefix();
     boolean hasRoleChanged = prefixesOfChangedRoles.contains(prefix);
     if (hasRoleChanged) {
-      addedOrDeleted.merge(prefix, 1L, Long::sum);
+      addedOrDeletedCounts.merge(prefix, 1L, Long::sum);
     }
     // Add a second, because the snapshot's time is rounded to seconds. A secret ID that expired
     // within that second must not count as destroyed.
-    Instant secondSnapshot = after.takenAt.plusSeconds(1);
+    Instant latestTimeOfAfter = after.takenAt.plusSeconds(1);
     boolean wasDestroyed =
         side.equals(before)
-            && before.parts(parsedKey).getFirst().isSecretIdSurelyValidAt(secondSnapshot);
+            && before.readParts(parsedKey).getFirst().isSecretIdSurelyValidAt(latestTimeOfAfter);
     if (wasDestroyed) {
-      destroyed.merge(prefix, 1L, Long::sum);
+      destroyedCounts.merge(prefix, 1L, Long::sum);
       if (!hasRoleChanged) {
         rolePrefixesToSearch.add(parsedKey.mountStoragePrefix() + "role/");
       }
@@ -63,7 +63,7 @@ final class SecretIdCounts {
 
   /** Returns the prefixes of the destroyed secret IDs whose roles aren't among the changed ones. */
   Set<String> prefixesWithoutRole() {
-    Set<String> prefixes = new HashSet<>(destroyed.keySet());
+    Set<String> prefixes = new HashSet<>(destroyedCounts.keySet());
     prefixes.removeAll(prefixesOfChangedRoles);
     return prefixes;
   }
@@ -77,7 +77,7 @@ final class SecretIdCounts {
    * Returns how many secret IDs were added or deleted with a role, or destroyed in one that stays.
    */
   Optional<Long> countFor(DifferingItem role) {
-    Map<String, Long> counts = role.kind() == Kind.CHANGED ? destroyed : addedOrDeleted;
+    Map<String, Long> counts = role.kind() == Kind.CHANGED ? destroyedCounts : addedOrDeletedCounts;
     return role.presentMainParts()
         .flatMap(part -> part.secretIdPrefix().stream())
         .findFirst()

@@ -26,40 +26,40 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
 /** Reads two snapshots side by side, and classifies each record that differs. */
 final class SnapshotComparer {
-  static final String SECRET_IDS = "secret IDs";
-  private static final String QUOTAS = "sys/quotas/";
+  static final String SECRET_IDS_CATEGORY = "secret IDs";
+  private static final String QUOTAS_PREFIX = "sys/quotas/";
 
   private final ComparedSnapshot before;
   private final ComparedSnapshot after;
   private final Scope scope;
   private final Map<String, Long> routineChangeCounts = new TreeMap<>();
-  private final ItemChangeCollector items;
-  private final Map<String, Long> lockedNamespaces = new HashMap<>();
-  private final List<String> coreRecords = new ArrayList<>();
-  private long newTokens;
-  private long newSecretIds;
-  private boolean rekeyed;
-  private boolean paused;
+  private final ItemChangeCollector itemCollector;
+  private final Map<String, Long> lockedNamespaceCounts = new HashMap<>();
+  private final List<String> coreRecordNames = new ArrayList<>();
+  private long newTokenCount;
+  private long newSecretIdCount;
+  private boolean wasRekeyed;
+  private boolean wasPaused;
 
   SnapshotComparer(ComparedSnapshot before, ComparedSnapshot after, Scope scope) {
     this.before = before;
     this.after = after;
     this.scope = scope;
-    this.items = new ItemChangeCollector(before, after, this::countRoutineChange);
+    this.itemCollector = new ItemChangeCollector(before, after, this::countRoutineChange);
   }
 
   void run() throws IOException {
     before.advance();
     after.advance();
     while (before.hasRecord() || after.hasRecord()) {
-      boolean equal =
+      boolean areIdentical =
           before.hasRecord()
               && after.hasRecord()
               && Arrays.equals(before.reader.serializedEntry(), after.reader.serializedEntry());
-      int order = equal ? 0 : before.compareKey(after);
+      int order = areIdentical ? 0 : before.compareKey(after);
       ComparedSnapshot side = order <= 0 ? before : after;
-      if (equal) {
-        before.reader.archive().skipIdentical(after.reader.archive());
+      if (areIdentical) {
+        before.reader.archive().skipIdenticalEntries(after.reader.archive());
       } else {
         compare(side, order == 0);
       }
@@ -78,30 +78,30 @@ final class SnapshotComparer {
   private void compare(ComparedSnapshot side, boolean inBoth) throws IOException {
     ParsedStorageKey parsedKey = side.parsedKey();
     Form form = parsedKey.type().form();
-    ComparedSnapshot other = side.equals(before) ? after : before;
+    ComparedSnapshot otherSide = side.equals(before) ? after : before;
     if (side.equals(after)) {
-      newTokens += parsedKey.isToken() ? 1 : 0;
-      newSecretIds += form == Form.SECRET_ID ? 1 : 0;
+      newTokenCount += parsedKey.isToken() ? 1 : 0;
+      newSecretIdCount += form == Form.SECRET_ID ? 1 : 0;
     }
     // sys/quotas/config sorts before the quotas, so a pause is detected before they are compared.
-    if (parsedKey.storageKey().equals(QUOTAS + "config")) {
-      paused = isPaused(side) || (inBoth && isPaused(other));
+    if (parsedKey.storageKey().equals(QUOTAS_PREFIX + "config")) {
+      wasPaused = isPaused(side) || (inBoth && isPaused(otherSide));
     }
-    if (paused && parsedKey.storageKey().startsWith(QUOTAS)) {
+    if (wasPaused && parsedKey.storageKey().startsWith(QUOTAS_PREFIX)) {
       countRoutineChange("rate limit quotas");
     } else if (form == Form.NOISE) {
       countRoutineChange(parsedKey.type().pathTemplate());
-    } else if (side.equals(before) && isMovedToBackup(parsedKey)) {
-      countRoutineChange(ItemTable.BOOKKEEPING);
+    } else if (side.equals(before) && isCaBundleRenamedToBak(parsedKey)) {
+      countRoutineChange(ItemTable.BOOKKEEPING_CATEGORY);
     } else if (form == Form.LOCKED || (inBoth && after.parsedKey().type().form() == Form.LOCKED)) {
-      lockedNamespaces.merge(parsedKey.namespace(), 1L, Long::sum);
+      lockedNamespaceCounts.merge(parsedKey.namespace(), 1L, Long::sum);
     } else if (side.keyParser.hasUserMount(parsedKey.mountStoragePrefix())
-        && !other.keyParser.hasUserMount(parsedKey.mountStoragePrefix())
-        && (scope.contains(parsedKey.mountPath()) || !scope.touches(parsedKey.mountPath()))) {
+        && !otherSide.keyParser.hasUserMount(parsedKey.mountStoragePrefix())
+        && (scope.contains(parsedKey.mountPath()) || !scope.overlaps(parsedKey.mountPath()))) {
       // Only one snapshot has this mount, which is reported as a single change. So only count its
       // records, without decrypting or keeping them.
-      items.countMountEntry(parsedKey);
-    } else if (inBoth && Arrays.equals(before.content(), after.content())) {
+      itemCollector.countMountEntry(parsedKey);
+    } else if (inBoth && Arrays.equals(before.readContent(), after.readContent())) {
       countRoutineChange(ItemChangeCollector.UNCHANGED_REWRITES);
     } else {
       compareContent(parsedKey, side, inBoth);
@@ -113,7 +113,7 @@ final class SnapshotComparer {
    * renamed to {@code ca_bundle.bak}. That storage key sorts right after the old one, so it is the
    * second snapshot's current record.
    */
-  private boolean isMovedToBackup(ParsedStorageKey parsedKey) {
+  private boolean isCaBundleRenamedToBak(ParsedStorageKey parsedKey) {
     return parsedKey.relativeKey().equals("config/ca_bundle")
         && after.hasRecord()
         && after.reader.key().equals(parsedKey.storageKey() + ".bak")
@@ -121,39 +121,41 @@ final class SnapshotComparer {
   }
 
   private static boolean isPaused(ComparedSnapshot side) throws IOException {
-    return Json.parseObject(new String(side.content(), UTF_8))
+    return Json.parseObject(new String(side.readContent(), UTF_8))
         .filter(ClientPause::showsPause)
         .isPresent();
   }
 
   private void compareContent(ParsedStorageKey parsedKey, ComparedSnapshot side, boolean inBoth)
       throws IOException {
-    boolean added = side.equals(after);
+    boolean isAdded = side.equals(after);
     switch (parsedKey.type().form()) {
-      case SEAL -> rekeyed = true;
-      case CORE -> coreRecords.add(parsedKey.namespace() + parsedKey.relativeKey());
-      case SECRET_ID_ACCESSOR -> countRoutineChange(SECRET_IDS);
+      case SEAL -> wasRekeyed = true;
+      case CORE -> coreRecordNames.add(parsedKey.namespace() + parsedKey.relativeKey());
+      case SECRET_ID_ACCESSOR -> countRoutineChange(SECRET_IDS_CATEGORY);
       case SECRET_ID -> {
-        if (inBoth || !items.countSecretIdAndTestDestroyed(parsedKey, side)) {
-          countRoutineChange(SECRET_IDS);
+        if (inBoth || !itemCollector.countSecretIdAndCheckDestroyed(parsedKey, side)) {
+          countRoutineChange(SECRET_IDS_CATEGORY);
         }
       }
       case KV_VERSION -> {
-        Change.Kind inOneSnapshot = added ? Change.Kind.ADDED : Change.Kind.DELETED;
-        items.addVersion(parsedKey, inBoth ? Change.Kind.CHANGED : inOneSnapshot);
+        Change.Kind addedOrDeletedKind = isAdded ? Change.Kind.ADDED : Change.Kind.DELETED;
+        itemCollector.addVersion(parsedKey, inBoth ? Change.Kind.CHANGED : addedOrDeletedKind);
       }
       case ENGINE_KEY -> {
-        if (added) {
-          countRoutineChange(ItemTable.BOOKKEEPING);
+        if (isAdded) {
+          countRoutineChange(ItemTable.BOOKKEEPING_CATEGORY);
         } else {
-          ParsedStorageKey unknown = parsedKey.asUnknown();
-          items.add(before.parts(unknown), inBoth ? after.parts(unknown) : List.of());
+          ParsedStorageKey keyAsUnknownType = parsedKey.asUnknown();
+          itemCollector.add(
+              before.readParts(keyAsUnknownType),
+              inBoth ? after.readParts(keyAsUnknownType) : List.of());
         }
       }
       default ->
-          items.add(
-              added ? List.of() : before.parts(parsedKey),
-              added || inBoth ? after.parts(after.parsedKey()) : List.of());
+          itemCollector.add(
+              isAdded ? List.of() : before.readParts(parsedKey),
+              isAdded || inBoth ? after.readParts(after.parsedKey()) : List.of());
     }
   }
 
@@ -162,85 +164,92 @@ final class SnapshotComparer {
    * bytes of the cluster's encrypted copy of its root key.
    */
   private static int newestTerm(ComparedSnapshot side) {
-    Map<String, byte[]> core = side.snapshot.coreEntries();
-    byte[] copy = core.getOrDefault("core/root-key", core.get("core/master"));
-    return copy != null && Keyring.isEncrypted(copy) ? ByteBuffer.wrap(copy).getInt() : 0;
+    Map<String, byte[]> coreEntries = side.snapshot.coreEntries();
+    byte[] encryptedRootKey =
+        coreEntries.getOrDefault("core/root-key", coreEntries.get("core/master"));
+    return encryptedRootKey != null && Keyring.isEncrypted(encryptedRootKey)
+        ? ByteBuffer.wrap(encryptedRootKey).getInt()
+        : 0;
   }
 
   private void countRoutineChange(String kind) {
     routineChangeCounts.merge(kind, 1L, Long::sum);
   }
 
-  SnapshotDiff result(List<ChangedItem> expired) throws IOException {
-    List<ChangedItem> changes = new ArrayList<>(expired);
-    long outside = items.emitChanges(scope, changes::add);
-    for (Map.Entry<String, Long> locked : lockedNamespaces.entrySet()) {
-      if (scope.touches(locked.getKey())) {
+  SnapshotDiff buildDiff(List<ChangedItem> expiredSecrets) throws IOException {
+    List<ChangedItem> changes = new ArrayList<>(expiredSecrets);
+    long outOfScopeCount = itemCollector.emitChanges(scope, changes::add);
+    for (Map.Entry<String, Long> lockedNamespace : lockedNamespaceCounts.entrySet()) {
+      if (scope.overlaps(lockedNamespace.getKey())) {
         Change change =
             new Change(
                 Change.Kind.CHANGED,
-                scope.relativize(locked.getKey()),
+                scope.relativize(lockedNamespace.getKey()),
                 Change.Subject.LOCKED_NAMESPACE,
                 List.of(),
-                Optional.of(locked.getValue()),
+                Optional.of(lockedNamespace.getValue()),
                 Optional.empty(),
                 false,
                 Optional.empty());
         changes.add(
             ChangedItem.of(
-                change, new ParsedStorageKey(ItemTable.UNKNOWN, "", locked.getKey(), "", "")));
+                change,
+                new ParsedStorageKey(ItemTable.UNKNOWN, "", lockedNamespace.getKey(), "", "")));
       } else {
-        outside++;
+        outOfScopeCount++;
       }
     }
-    UnreadableItems unreadable =
-        new UnreadableItems(before.snapshot, List.of(KnownDamage.hiddenBy(after.snapshot)));
-    removeUnreadable(changes, unreadable);
+    UnreadableItems unreadableItems =
+        new UnreadableItems(before.snapshot, List.of(KnownDamage.hiddenByView(after.snapshot)));
+    removeUnreadable(changes, unreadableItems);
     // Sort by path. If something was deleted and created again, the deletion comes first.
     changes.sort(
         Comparator.comparing(
             ChangedItem::change,
             Comparator.comparing(Change::path)
                 .thenComparing(Change::kind, Comparator.reverseOrder())));
-    boolean otherCluster = !before.snapshot.clusterId().equals(after.snapshot.clusterId());
+    boolean areDifferentClusters = !before.snapshot.clusterId().equals(after.snapshot.clusterId());
     return new SnapshotDiff(
         before.takenAt,
         after.takenAt,
         changes,
-        outside,
-        newTokens,
-        newSecretIds,
+        outOfScopeCount,
+        newTokenCount,
+        newSecretIdCount,
         routineChangeCounts,
-        otherCluster,
-        rekeyed && !otherCluster,
-        newestTerm(before) != newestTerm(after) && !otherCluster,
-        paused,
-        coreRecords,
-        unreadable.all().stream().filter(item -> scope.touches(item.path())).toList());
+        areDifferentClusters,
+        wasRekeyed && !areDifferentClusters,
+        newestTerm(before) != newestTerm(after) && !areDifferentClusters,
+        wasPaused,
+        coreRecordNames,
+        unreadableItems.all().stream().filter(item -> scope.overlaps(item.path())).toList());
   }
 
   /**
    * Drops the changes of items with damaged storage records. Those records are hidden from the
    * comparison, so their items would wrongly look added or deleted.
    */
-  private void removeUnreadable(List<ChangedItem> changes, UnreadableItems unreadable)
+  private void removeUnreadable(List<ChangedItem> changes, UnreadableItems unreadableItems)
       throws IOException {
-    KnownDamage earlier = KnownDamage.hiddenBy(before.snapshot);
-    UnreadableItems byLaterPaths = new UnreadableItems(after.snapshot, List.of(earlier));
+    KnownDamage damageBefore = KnownDamage.hiddenByView(before.snapshot);
+    UnreadableItems unreadableByLaterPaths =
+        new UnreadableItems(after.snapshot, List.of(damageBefore));
     changes.removeIf(item ->
         !item.change().isMount()
             && item.parsedKey().type().form() != Form.TUNING
             && item.paths().stream()
-                .anyMatch(path -> unreadable.covers(path) || byLaterPaths.covers(path)));
+                .anyMatch(
+                    path -> unreadableItems.covers(path) || unreadableByLaterPaths.covers(path)));
     // Also drop the unexplained KV version records in mounts with damage. They may belong to a
     // secret whose metadata is damaged, and only the metadata would show that.
-    Set<String> mounts =
+    Set<String> damagedMountPrefixes =
         Stream.concat(
-                earlier.records().stream(), KnownDamage.hiddenBy(after.snapshot).records().stream())
+                damageBefore.records().stream(),
+                KnownDamage.hiddenByView(after.snapshot).records().stream())
             .map(record -> before.keyParser.parse(record.key()).mountStoragePrefix())
             .collect(Collectors.toSet());
     changes.removeIf(item ->
         item.parsedKey().type().form() == Form.KV_VERSION
-            && mounts.contains(item.parsedKey().mountStoragePrefix()));
+            && damagedMountPrefixes.contains(item.parsedKey().mountStoragePrefix()));
   }
 }

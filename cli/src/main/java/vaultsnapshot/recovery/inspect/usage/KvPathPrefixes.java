@@ -15,7 +15,7 @@ import vaultsnapshot.core.stream.StagedFile;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
-import vaultsnapshot.recovery.snapshot.kv.KvVersions;
+import vaultsnapshot.recovery.snapshot.kv.KvVersionReader;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
@@ -31,14 +31,15 @@ final class KvPathPrefixes {
    * The parent paths of the secrets in the KV v2 engine being read. Each secret version refers to
    * its parent path by an index into this list.
    */
-  private final List<KvPathPrefix> folders = new ArrayList<>();
+  private final List<KvPathPrefix> parentPrefixes = new ArrayList<>();
 
-  private final KvVersionPrefixes versions;
+  private final KvVersionPrefixes versionPrefixes;
 
   /**
-   * The storage prefix of the engine whose secrets are in {@link #folders} and {@link #versions}.
+   * The storage prefix of the engine whose secrets are in {@link #parentPrefixes} and {@link
+   * #versionPrefixes}.
    */
-  private String currentEngine = "";
+  private String currentEnginePrefix = "";
 
   private final MessageDigest sha256 = Sha256.newDigest();
 
@@ -60,10 +61,10 @@ final class KvPathPrefixes {
   /**
    * Creates a mapping that knows no engines yet.
    *
-   * @param scratch an empty temporary file, which the caller closes
+   * @param scratchFile an empty temporary file, which the caller closes
    */
-  KvPathPrefixes(StagedFile scratch) {
-    versions = new KvVersionPrefixes(scratch);
+  KvPathPrefixes(StagedFile scratchFile) {
+    versionPrefixes = new KvVersionPrefixes(scratchFile);
   }
 
   /**
@@ -72,11 +73,11 @@ final class KvPathPrefixes {
    * @param prefix the path of the mount's namespace with a trailing slash; empty for the root
    *     namespace
    */
-  void add(Namespace namespace, Mount mount, String prefix) throws IOException {
-    Optional<KvMount> found = KvMount.of(mount, namespace);
-    if (found.isPresent() && !mount.isAuthMethod()) {
-      KvMount kv = found.get();
-      String salt = kv.isVersioned() ? salt(namespace, kv) : "";
+  void addIfKvEngine(Namespace namespace, Mount mount, String prefix) throws IOException {
+    Optional<KvMount> kvMount = KvMount.of(mount, namespace);
+    if (kvMount.isPresent() && !mount.isAuthMethod()) {
+      KvMount kv = kvMount.get();
+      String salt = kv.isVersioned() ? readSalt(namespace, kv) : "";
       engines.put(
           namespace.storagePrefixOf(mount),
           new Engine(
@@ -89,7 +90,7 @@ final class KvPathPrefixes {
     }
   }
 
-  private static String salt(Namespace namespace, KvMount mount) throws IOException {
+  private static String readSalt(Namespace namespace, KvMount mount) throws IOException {
     try (EntryReader reader = namespace.openSnapshotReader()) {
       return reader.find(mount.dataStoragePrefix() + "salt")
           ? new String(namespace.decrypt(reader), StandardCharsets.UTF_8)
@@ -115,10 +116,10 @@ final class KvPathPrefixes {
     if (!engine.mount().isVersioned() || !key.startsWith(engine.mount().dataStoragePrefix())) {
       return KvPathPrefix.ofSecret(engine.path(), key.substring(mountPrefix.length()));
     }
-    if (!mountPrefix.equals(currentEngine)) {
-      currentEngine = mountPrefix;
-      folders.clear();
-      versions.clear();
+    if (!mountPrefix.equals(currentEnginePrefix)) {
+      currentEnginePrefix = mountPrefix;
+      parentPrefixes.clear();
+      versionPrefixes.clear();
     }
     if (key.startsWith(engine.dataPrefix())) {
       return prefixOfVersion(key, engine.dataPrefix().length());
@@ -137,12 +138,13 @@ final class KvPathPrefixes {
     if (prefix.isPresent()) {
       // Comparing with the last path is enough to avoid duplicates, because secrets with the same
       // parent path are adjacent in storage key order.
-      if (folders.isEmpty() || !folders.getLast().equals(prefix.get())) {
-        folders.add(prefix.get());
+      if (parentPrefixes.isEmpty() || !parentPrefixes.getLast().equals(prefix.get())) {
+        parentPrefixes.add(prefix.get());
       }
       for (long version : secret.undestroyedVersions()) {
-        byte[] hash = KvVersions.hash(sha256, engine.salt(), secret.name(), version);
-        versions.add(ByteBuffer.wrap(hash).getLong(), folders.size() - 1);
+        byte[] hash =
+            KvVersionReader.saltedVersionHash(sha256, engine.salt(), secret.name(), version);
+        versionPrefixes.add(ByteBuffer.wrap(hash).getLong(), parentPrefixes.size() - 1);
       }
     }
     return prefix;
@@ -152,17 +154,17 @@ final class KvPathPrefixes {
    * Finds the parent path of a KV v2 version's secret by the first 64 bits of the hash in the
    * version's storage key. That key has a slash after the hash's first three hex digits.
    *
-   * @param start the index in the storage key at which the hash begins
+   * @param hashStart the index in the storage key at which the hash begins
    */
-  private Optional<KvPathPrefix> prefixOfVersion(String key, int start) throws IOException {
+  private Optional<KvPathPrefix> prefixOfVersion(String key, int hashStart) throws IOException {
     long hash;
     try {
       hash =
-          HexFormat.fromHexDigitsToLong(key, start, start + 3) << 52
-              | HexFormat.fromHexDigitsToLong(key, start + 4, start + 17);
-    } catch (IllegalArgumentException | IndexOutOfBoundsException noHash) {
+          HexFormat.fromHexDigitsToLong(key, hashStart, hashStart + 3) << 52
+              | HexFormat.fromHexDigitsToLong(key, hashStart + 4, hashStart + 17);
+    } catch (IllegalArgumentException | IndexOutOfBoundsException malformedHash) {
       return Optional.empty();
     }
-    return versions.find(hash).map(folders::get);
+    return versionPrefixes.find(hash).map(parentPrefixes::get);
   }
 }

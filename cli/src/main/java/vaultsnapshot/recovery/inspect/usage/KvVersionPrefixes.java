@@ -25,10 +25,10 @@ final class KvVersionPrefixes {
   private static final int VERSION_BYTES = Long.BYTES + Integer.BYTES;
 
   /** How many secret versions are read ahead into memory from each batch in the temporary file. */
-  private static final int READ_AHEAD = 256;
+  private static final int READ_AHEAD_VERSIONS = 256;
 
   private final StagedFile file;
-  private final List<Version> unsorted = new ArrayList<>();
+  private final List<Version> unsortedVersions = new ArrayList<>();
   private final Queue<Batch> batches =
       new PriorityQueue<>((one, other) -> Long.compareUnsigned(one.hash, other.hash));
 
@@ -45,14 +45,14 @@ final class KvVersionPrefixes {
 
   /** Forgets all secret versions. Call this before adding those of the next engine. */
   void clear() throws IOException {
-    unsorted.clear();
+    unsortedVersions.clear();
     batches.clear();
     file.clear();
   }
 
-  void add(long hash, int folder) throws IOException {
-    unsorted.add(new Version(hash, folder));
-    if (unsorted.size() == BATCH_SIZE) {
+  void add(long hash, int prefixNumber) throws IOException {
+    unsortedVersions.add(new Version(hash, prefixNumber));
+    if (unsortedVersions.size() == BATCH_SIZE) {
       writeBatch();
     }
   }
@@ -62,32 +62,33 @@ final class KvVersionPrefixes {
    * path. Add all versions first, then query in ascending hash order.
    */
   Optional<Integer> find(long hash) throws IOException {
-    if (!unsorted.isEmpty()) {
+    if (!unsortedVersions.isEmpty()) {
       writeBatch();
     }
     while (!batches.isEmpty() && Long.compareUnsigned(batches.element().hash, hash) < 0) {
       advance(batches.remove());
     }
     return !batches.isEmpty() && batches.element().hash == hash
-        ? Optional.of(batches.element().folder)
+        ? Optional.of(batches.element().prefixNumber)
         : Optional.empty();
   }
 
   private void writeBatch() throws IOException {
-    unsorted.sort((one, other) -> Long.compareUnsigned(one.hash(), other.hash()));
-    ByteBuffer bytes = ByteBuffer.allocate(unsorted.size() * VERSION_BYTES);
-    unsorted.forEach(version -> bytes.putLong(version.hash()).putInt(version.prefixNumber()));
-    InputStream written = file.openAt(file.sizeBytes());
+    unsortedVersions.sort((one, other) -> Long.compareUnsigned(one.hash(), other.hash()));
+    ByteBuffer bytes = ByteBuffer.allocate(unsortedVersions.size() * VERSION_BYTES);
+    unsortedVersions.forEach(
+        version -> bytes.putLong(version.hash()).putInt(version.prefixNumber()));
+    InputStream batchStream = file.openAt(file.sizeBytes());
     file.write(bytes.array());
-    advance(new Batch(written, unsorted.size()));
-    unsorted.clear();
+    advance(new Batch(batchStream, unsortedVersions.size()));
+    unsortedVersions.clear();
   }
 
   private void advance(Batch batch) throws IOException {
-    if (batch.unread > 0) {
-      batch.unread--;
+    if (batch.unreadCount > 0) {
+      batch.unreadCount--;
       batch.hash = batch.in.readLong();
-      batch.folder = batch.in.readInt();
+      batch.prefixNumber = batch.in.readInt();
       batches.add(batch);
     }
   }
@@ -98,13 +99,13 @@ final class KvVersionPrefixes {
    */
   private static final class Batch {
     private final DataInputStream in;
-    private int unread;
+    private int unreadCount;
     private long hash;
-    private int folder;
+    private int prefixNumber;
 
-    Batch(InputStream bytes, int versions) {
-      in = new DataInputStream(new BufferedInputStream(bytes, READ_AHEAD * VERSION_BYTES));
-      unread = versions;
+    Batch(InputStream bytes, int versionCount) {
+      in = new DataInputStream(new BufferedInputStream(bytes, READ_AHEAD_VERSIONS * VERSION_BYTES));
+      unreadCount = versionCount;
     }
   }
 }

@@ -15,8 +15,8 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /** Breaks down the size of a snapshot, and so of the cluster's storage. */
 public final class StorageUsage {
-  private static final String NAMESPACES = "namespaces/";
-  private static final String LEASES = "sys/expire/id/";
+  private static final String NAMESPACES_PREFIX = "namespaces/";
+  private static final String LEASES_PREFIX = "sys/expire/id/";
 
   private final Map<String, Sum> categories = new HashMap<>();
   private final Map<KvPathPrefix, Sum> kvPaths = new HashMap<>();
@@ -26,12 +26,12 @@ public final class StorageUsage {
    * The storage prefix of the previous entry's mount, cached because a mount's entries are
    * adjacent.
    */
-  private String mountPrefix = "";
+  private String currentMountPrefix = "";
 
-  private Sum mount = new Sum();
+  private Sum currentMountSum = new Sum();
 
   /** The display names of namespaces by storage prefix, and of mounts by UUID. */
-  private final Map<String, String> names = new HashMap<>();
+  private final Map<String, String> displayNames = new HashMap<>();
 
   /**
    * The count and total size of a group of storage entries.
@@ -62,40 +62,43 @@ public final class StorageUsage {
    * Measures a snapshot without decrypting it. Mounts then appear only by UUID, and KV engines
    * aren't broken down by path.
    */
-  public static StorageUsage of(SealedSnapshot snapshot, StagedFile scratch) throws IOException {
-    return new StorageUsage().count(snapshot.archive(), new KvPathPrefixes(scratch));
+  public static StorageUsage of(SealedSnapshot snapshot, StagedFile scratchFile)
+      throws IOException {
+    return new StorageUsage().addAllEntries(snapshot.archive(), new KvPathPrefixes(scratchFile));
   }
 
   /**
    * Measures a decrypted snapshot, with mounts by path and KV engines broken down by path.
    *
-   * @param scratch an empty temporary file, which the caller closes
+   * @param scratchFile an empty temporary file, which the caller closes
    */
-  public static StorageUsage of(OpenSnapshot snapshot, StagedFile scratch) throws IOException {
+  public static StorageUsage of(OpenSnapshot snapshot, StagedFile scratchFile) throws IOException {
     StorageUsage usage = new StorageUsage();
-    KvPathPrefixes kv = new KvPathPrefixes(scratch);
+    KvPathPrefixes kvPrefixes = new KvPathPrefixes(scratchFile);
     Namespace.storagePrefixesByPath(snapshot)
-        .forEach((path, folder) -> usage.names.put(folder, path));
-    for (String path : snapshot.readableNamespaces()) {
+        .forEach((path, storagePrefix) -> usage.displayNames.put(storagePrefix, path));
+    for (String path : snapshot.readableNamespacePaths()) {
       Namespace namespace = snapshot.namespace(path);
       String prefix = FullPath.namespacePrefix(path);
       for (Mount mount : namespace.mounts()) {
-        usage.names.put(
+        usage.displayNames.put(
             mount.uuid(), "%s%s (%s)".formatted(prefix, mount.path(), mount.typeAndVersion()));
-        kv.add(namespace, mount, prefix);
+        kvPrefixes.addIfKvEngine(namespace, mount, prefix);
       }
     }
-    return usage.count(snapshot.archive(), kv);
+    return usage.addAllEntries(snapshot.archive(), kvPrefixes);
   }
 
-  private StorageUsage count(SealedSnapshot.Archive archive, KvPathPrefixes kv) throws IOException {
+  private StorageUsage addAllEntries(SealedSnapshot.Archive archive, KvPathPrefixes kvPrefixes)
+      throws IOException {
     try (EntryReader reader = new EntryReader(archive.open())) {
       while (reader.next("")) {
         String key = reader.key();
         int bytes = reader.serializedEntry().length;
         add(key, bytes);
-        kv.visitEntry(mountPrefix, key, reader)
-            .ifPresent(prefix -> sum(kvPaths, prefix).add(bytes));
+        kvPrefixes
+            .visitEntry(currentMountPrefix, key, reader)
+            .ifPresent(prefix -> getOrCreateSum(kvPaths, prefix).add(bytes));
       }
     }
     return this;
@@ -106,32 +109,39 @@ public final class StorageUsage {
    * would dominate the run time.
    */
   private void add(String key, long bytes) {
-    if (!mountPrefix.isEmpty() && key.startsWith(mountPrefix)) {
-      mount.add(bytes);
+    if (!currentMountPrefix.isEmpty() && key.startsWith(currentMountPrefix)) {
+      currentMountSum.add(bytes);
       return;
     }
-    mountPrefix = "";
-    int root = key.startsWith(NAMESPACES) ? key.indexOf('/', NAMESPACES.length()) + 1 : 0;
-    String namespace = names.getOrDefault(key.substring(0, root), key.substring(0, root));
-    boolean isAuthMethod = key.startsWith("auth/", root);
-    int start = key.indexOf('/', root) + 1;
-    int end = key.indexOf('/', start);
+    currentMountPrefix = "";
+    int namespaceEnd =
+        key.startsWith(NAMESPACES_PREFIX) ? key.indexOf('/', NAMESPACES_PREFIX.length()) + 1 : 0;
+    String namespace =
+        displayNames.getOrDefault(key.substring(0, namespaceEnd), key.substring(0, namespaceEnd));
+    boolean isAuthMethod = key.startsWith("auth/", namespaceEnd);
+    int uuidStart = key.indexOf('/', namespaceEnd) + 1;
+    int uuidEnd = key.indexOf('/', uuidStart);
     int leaseEnd = key.lastIndexOf('/') + 1;
-    if ((isAuthMethod || key.startsWith("logical/", root)) && end > start) {
-      String uuid = key.substring(start, end);
-      String unknown = isAuthMethod ? "login method " : "engine ";
-      mountPrefix = key.substring(0, end + 1);
-      mount = sum(categories, names.getOrDefault(uuid, namespace + unknown + uuid));
-      mount.add(bytes);
-    } else if (key.startsWith(LEASES, root) && leaseEnd > root + LEASES.length()) {
-      sum(categories, namespace + "leases").add(bytes);
-      sum(leases, namespace + key.substring(root + LEASES.length(), leaseEnd)).add(bytes);
+    if ((isAuthMethod || key.startsWith("logical/", namespaceEnd)) && uuidEnd > uuidStart) {
+      String uuid = key.substring(uuidStart, uuidEnd);
+      String mountKindLabel = isAuthMethod ? "login method " : "engine ";
+      currentMountPrefix = key.substring(0, uuidEnd + 1);
+      currentMountSum =
+          getOrCreateSum(
+              categories, displayNames.getOrDefault(uuid, namespace + mountKindLabel + uuid));
+      currentMountSum.add(bytes);
+    } else if (key.startsWith(LEASES_PREFIX, namespaceEnd)
+        && leaseEnd > namespaceEnd + LEASES_PREFIX.length()) {
+      getOrCreateSum(categories, namespace + "leases").add(bytes);
+      getOrCreateSum(
+              leases, namespace + key.substring(namespaceEnd + LEASES_PREFIX.length(), leaseEnd))
+          .add(bytes);
     } else {
-      sum(categories, namespace + describe(key.substring(root))).add(bytes);
+      getOrCreateSum(categories, namespace + categoryOf(key.substring(namespaceEnd))).add(bytes);
     }
   }
 
-  private static String describe(String key) {
+  private static String categoryOf(String key) {
     if (key.startsWith("sys/expire/")) {
       return "leases"; // The index of leases by token.
     }
@@ -141,7 +151,7 @@ public final class StorageUsage {
     return key.startsWith("sys/policy/") ? "policies" : "settings of the cluster";
   }
 
-  private static <T> Sum sum(Map<T, Sum> sums, T name) {
+  private static <T> Sum getOrCreateSum(Map<T, Sum> sums, T name) {
     return sums.computeIfAbsent(name, _ -> new Sum());
   }
 
@@ -158,17 +168,17 @@ public final class StorageUsage {
    */
   public List<Size> kvPaths() {
     Map<String, Sum> totals = new HashMap<>();
-    kvPaths.forEach((prefix, own) -> {
-      sum(totals, prefix.path()).add(own);
-      prefix.parent().ifPresent(parent -> sum(totals, parent.path()).add(own));
+    kvPaths.forEach((prefix, directSum) -> {
+      getOrCreateSum(totals, prefix.path()).add(directSum);
+      prefix.parent().ifPresent(parent -> getOrCreateSum(totals, parent.path()).add(directSum));
     });
     // Omit a parent path if all of its entries are in one subpath, because it would duplicate that
     // subpath's row.
-    kvPaths.forEach((prefix, own) ->
+    kvPaths.forEach((prefix, directSum) ->
         prefix
             .parent()
             .map(KvPathPrefix::path)
-            .filter(parent -> sum(totals, parent).entries == own.entries)
+            .filter(parent -> getOrCreateSum(totals, parent).entries == directSum.entries)
             .ifPresent(totals::remove));
     return sorted(totals);
   }

@@ -21,9 +21,9 @@ public final class ApiItemSource {
   public final RecoveryRequest request;
   public final SnapshotMounts older;
   public final NamespacedMount mount;
-  public final LiveMount live;
+  public final LiveMount liveMount;
   private final Selection selection;
-  private final Predicate<String> onItemFound;
+  private final Predicate<String> recordAndTestPath;
   private final Predicate<String> isLeftOut;
 
   /**
@@ -36,23 +36,23 @@ public final class ApiItemSource {
    * Creates the inputs for one mount.
    *
    * @param selection the part of the user's selection that lies in this mount
-   * @param onItemFound is called with the full path of each item found in the snapshot, and returns
-   *     whether to read that item
+   * @param recordAndTestPath is called with the full path of each item found in the snapshot, and
+   *     returns whether to read that item
    */
   public ApiItemSource(
       RecoveryRequest request,
       SnapshotMounts older,
       NamespacedMount mount,
-      LiveMount live,
+      LiveMount liveMount,
       Selection selection,
-      Predicate<String> onItemFound,
+      Predicate<String> recordAndTestPath,
       Predicate<String> isLeftOut) {
     this.request = request;
     this.older = older;
     this.mount = mount;
-    this.live = live;
+    this.liveMount = liveMount;
     this.selection = selection;
-    this.onItemFound = onItemFound;
+    this.recordAndTestPath = recordAndTestPath;
     this.isLeftOut = isLeftOut;
     this.hasOtherTarget = selection.paths().stream().anyMatch(WantedPath::hasOtherTarget);
   }
@@ -62,7 +62,7 @@ public final class ApiItemSource {
   }
 
   public SourceAndTargetProducts products() throws IOException, InterruptedException {
-    return new SourceAndTargetProducts(namespace().isOpenBao(), live.api().isOpenBao());
+    return new SourceAndTargetProducts(namespace().isOpenBao(), liveMount.api().isOpenBao());
   }
 
   /**
@@ -79,23 +79,23 @@ public final class ApiItemSource {
    * Returns whether a requested path starts with this prefix, or this prefix starts with a
    * requested path.
    */
-  public boolean touches(String prefix) {
+  public boolean overlapsRequestedPath(String prefix) {
     return requestedNames().stream()
         .anyMatch(name -> name.startsWith(prefix) || prefix.startsWith(name));
   }
 
   /** Records that the snapshot has this item, and returns whether to read it. */
   public boolean recordAndTestWanted(String name) {
-    return onItemFound.test(mount.pathText() + name);
+    return recordAndTestPath.test(mount.pathText() + name);
   }
 
   /** Returns whether this run tries to recover an item, whether through the API or in a pause. */
   public boolean selects(String name) {
     return request.selection().contains(mount.pathText() + name)
-        && !isLeftOut.test(live.fullPath() + targetOf(name));
+        && !isLeftOut.test(liveMount.fullPath() + targetOf(name));
   }
 
-  public boolean isNamed(String name) {
+  public boolean isRequestedByExactPath(String name) {
     return selection.hasExactPath(mount.pathText() + name);
   }
 
@@ -109,11 +109,11 @@ public final class ApiItemSource {
   /** Returns the path that an item is written to, relative to the mount in the running cluster. */
   public String targetOf(String name) {
     String path = mount.pathText() + name;
-    List<WantedPath> wanted = selection.pathsOf(path);
-    if (wanted.isEmpty() || !wanted.getFirst().hasOtherTarget()) {
+    List<WantedPath> wantedPaths = selection.pathsSelecting(path);
+    if (wantedPaths.isEmpty() || !wantedPaths.getFirst().hasOtherTarget()) {
       return name;
     }
-    return wanted.getFirst().targetOf(path).substring(live.fullPath().length());
+    return wantedPaths.getFirst().targetOf(path).substring(liveMount.fullPath().length());
   }
 
   /**

@@ -24,12 +24,12 @@ public interface ApiItems {
    * Returns whether items can depend on earlier ones, and must therefore be written one at a time,
    * in order.
    */
-  default boolean areOrdered() {
+  default boolean mustBeWrittenInOrder() {
     return false;
   }
 
   /** Returns whether writing an item can make concurrent requests fail. */
-  default boolean disturbsOthers(ApiItem item) {
+  default boolean mayBreakConcurrentRequests(ApiItem item) {
     return false;
   }
 

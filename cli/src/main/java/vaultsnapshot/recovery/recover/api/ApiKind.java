@@ -20,7 +20,7 @@ public enum ApiKind {
   TRANSIT("keys/"),
   PKI("issuer/", "key/", "roles/", "config/issuers", "config/urls", "config/crl", "config/cluster"),
   IDENTITY("entity/", "group/", "entity-alias/"),
-  SYSTEM("policies/", "workflows/", "quotas/", "mounts/", "auth/", Autopilot.NAME);
+  SYSTEM("policies/", "workflows/", "quotas/", "mounts/", "auth/", Autopilot.API_PATH);
 
   /**
    * The paths that the API can write, relative to the mount. An entry that is empty or ends with a
@@ -68,7 +68,7 @@ public enum ApiKind {
       case KV -> new KvItems(source);
       case TRANSIT -> new TransitKeys(source);
       case PKI -> PkiItems.of(source);
-      case IDENTITY -> _ -> offerIdentities(source);
+      case IDENTITY -> _ -> recordIdentityPaths(source);
       case SYSTEM -> new SystemItems(source);
     };
   }
@@ -78,7 +78,7 @@ public enum ApiKind {
    * They refer to each other, so they are planned together later, and not one by one as an {@link
    * ApiItem}.
    */
-  private static void offerIdentities(ApiItemSource source) throws IOException {
+  private static void recordIdentityPaths(ApiItemSource source) throws IOException {
     if (source.hasOtherTarget()) {
       throw new InvalidInputException("--to doesn't work for entities and groups");
     }

@@ -32,7 +32,7 @@ import vaultsnapshot.recovery.write.api.Policies;
  * makes the write that this new comparison yields.
  */
 public final class ApiSteps {
-  private final List<ItemGroup> sources = new ArrayList<>();
+  private final List<ItemGroup> groups = new ArrayList<>();
   private final Map<String, Policy> policies = new ConcurrentSkipListMap<>();
   private final Map<String, MissingEngine> missingEngines = new TreeMap<>();
 
@@ -73,8 +73,8 @@ public final class ApiSteps {
 
   private record Policy(String namespace, Task<LiveComparison> compare) {}
 
-  void add(ItemGroup source) {
-    sources.add(source);
+  void add(ItemGroup group) {
+    groups.add(group);
   }
 
   void add(Phase phase, String namespace, String key, Task<LiveComparison> compare) {
@@ -87,8 +87,8 @@ public final class ApiSteps {
     policies.put(key, new Policy(namespace, compare));
   }
 
-  void enable(MissingEngine mount) {
-    missingEngines.put(mount.live().fullPath(), mount);
+  void addMissingEngine(MissingEngine mount) {
+    missingEngines.put(mount.liveMount().fullPath(), mount);
   }
 
   /**
@@ -98,7 +98,7 @@ public final class ApiSteps {
    *     {@code draft}
    */
   public List<WriteStep> build(
-      PlanDraft draft, Map<String, PlannedChange> changes, Task<OperatorAccess> operator)
+      PlanDraft draft, Map<String, PlannedChange> changes, Task<OperatorAccess> operatorAccess)
       throws IOException, InterruptedException {
     List<WriteStep> steps = new ArrayList<>();
     // The step that enables an engine is listed under the first change in that mount. That is the
@@ -107,33 +107,35 @@ public final class ApiSteps {
         changes.entrySet().stream()
             .filter(change -> change.getKey().startsWith(path))
             .min(Map.Entry.comparingByKey())
-            .ifPresent(first -> steps.add(mount.step(first.getValue()))));
-    Map<String, PlannedChange> open = new HashMap<>(changes);
+            .ifPresent(firstChange -> steps.add(mount.createStep(firstChange.getValue()))));
+    Map<String, PlannedChange> pendingItems = new HashMap<>(changes);
     for (Map.Entry<String, Policy> policy : policies.entrySet()) {
-      PlannedChange change = open.remove(policy.getKey());
+      PlannedChange change = pendingItems.remove(policy.getKey());
       if (change != null) {
         Probe probe =
             new ComparedItem(
                 draft.differenceOf(policy.getKey()), policy.getValue().compare(), false);
-        steps.addAll(Policies.steps(policy.getValue().namespace(), change, probe, operator.run()));
+        steps.addAll(
+            Policies.steps(policy.getValue().namespace(), change, probe, operatorAccess.run()));
       }
     }
-    for (ItemGroup source : sources) {
-      Map<String, PlannedChange> taken = new HashMap<>();
-      source
+    for (ItemGroup group : groups) {
+      Map<String, PlannedChange> groupChanges = new HashMap<>();
+      group
           .keys()
           .forEach(key ->
-              Optional.ofNullable(open.remove(key)).ifPresent(change -> taken.put(key, change)));
-      if (!taken.isEmpty()) {
+              Optional.ofNullable(pendingItems.remove(key))
+                  .ifPresent(change -> groupChanges.put(key, change)));
+      if (!groupChanges.isEmpty()) {
         steps.add(
             new WriteStep(
-                    source.phase(),
-                    source.namespace(),
-                    List.copyOf(taken.values()),
-                    writer -> write(source, taken.keySet(), draft, writer))
+                    group.phase(),
+                    group.namespace(),
+                    List.copyOf(groupChanges.values()),
+                    writer -> write(group, groupChanges.keySet(), draft, writer))
                 .withSeparablePaths(
-                    taken.keySet().stream()
-                        .filter(source.isSeparable())
+                    groupChanges.keySet().stream()
+                        .filter(group.isSeparable())
                         .map(PlanDraft::pathOf)
                         .collect(Collectors.toSet())));
       }
@@ -141,7 +143,7 @@ public final class ApiSteps {
     return steps;
   }
 
-  private void write(ItemGroup source, Set<String> keys, PlanDraft draft, StepWriter writer)
+  private void write(ItemGroup group, Set<String> keys, PlanDraft draft, StepWriter writer)
       throws IOException, InterruptedException {
     Optional<MissingEngine> newEngine =
         PathPrefixes.selfAndParents(keys.iterator().next()).stream()
@@ -151,13 +153,13 @@ public final class ApiSteps {
     if (newEngine.isPresent() && newEngine.get().failItemsIfNotEnabled(writer)) {
       return;
     }
-    Set<String> open = new ConcurrentSkipListSet<>(keys);
-    source
+    Set<String> pendingItems = new ConcurrentSkipListSet<>(keys);
+    group
         .reader()
         .forEach(
             writer,
             (key, compare) -> {
-              if (open.remove(key) && writer.includes(PlanDraft.pathOf(key))) {
+              if (pendingItems.remove(key) && writer.includes(PlanDraft.pathOf(key))) {
                 new ComparedItem(draft.differenceOf(key), compare, newEngine.isPresent())
                     .write(PlanDraft.pathOf(key), writer);
               }

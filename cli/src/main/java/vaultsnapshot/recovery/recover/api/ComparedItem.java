@@ -18,11 +18,11 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /** An item that is written only if it still differs from the snapshot as it did in the plan. */
 final class ComparedItem implements Probe {
-  private final Difference planned;
-  private final Task<LiveComparison> compare;
+  private final Difference plannedDifference;
+  private final Task<LiveComparison> comparer;
   private final boolean isInNewEngine;
-  private Optional<Difference> expected;
-  private Difference last = Difference.MISSING;
+  private Optional<Difference> expectedDifference;
+  private Difference lastDifference = Difference.MISSING;
 
   /**
    * Creates the check and the write for one item.
@@ -30,44 +30,49 @@ final class ComparedItem implements Probe {
    * @param isInNewEngine whether this run enables the item's engine. The plan had nothing to
    *     compare with in that case, so the item is only written if it is missing
    */
-  ComparedItem(Difference planned, Task<LiveComparison> compare, boolean isInNewEngine) {
-    this.planned = planned;
-    this.compare = compare;
+  ComparedItem(Difference plannedDifference, Task<LiveComparison> comparer, boolean isInNewEngine) {
+    this.plannedDifference = plannedDifference;
+    this.comparer = comparer;
     this.isInNewEngine = isInNewEngine;
-    this.expected = isInNewEngine ? Optional.empty() : Optional.of(planned);
+    this.expectedDifference = isInNewEngine ? Optional.empty() : Optional.of(plannedDifference);
   }
 
   @Override
   public ItemState read() throws IOException, InterruptedException {
-    LiveComparison now = compare.run();
-    last = now.difference();
-    if (last.state() == Difference.State.SAME) {
+    LiveComparison comparison = comparer.run();
+    lastDifference = comparison.difference();
+    if (lastDifference.state() == Difference.State.SAME) {
       return DONE;
     }
-    if (expected.map(last::matchesPlanned).orElse(last.state() == Difference.State.MISSING)) {
-      expected = Optional.of(last);
-      return new Pending(now.write());
+    if (expectedDifference
+        .map(lastDifference::matchesPlanned)
+        .orElse(lastDifference.state() == Difference.State.MISSING)) {
+      expectedDifference = Optional.of(lastDifference);
+      return new Pending(comparison.write());
     }
-    String fields = last.fields().stream().map(FieldDiff::name).collect(Collectors.joining(", "));
-    return fields.isEmpty()
+    String fieldNames =
+        lastDifference.fieldDiffs().stream().map(FieldDiff::name).collect(Collectors.joining(", "));
+    return fieldNames.isEmpty()
         ? CHANGED
-        : new Changed("It differs in %s.".formatted(Printable.escapeLine(fields)));
+        : new Changed("It differs in %s.".formatted(Printable.escapeLine(fieldNames)));
   }
 
   void write(FullPath path, StepWriter writer) throws IOException, InterruptedException {
-    if (writer.attempt(path, this)) {
+    if (writer.tryWrite(path, this)) {
       // An item that this write gave a new ID now looks as if somebody else had recreated it, so
       // drop the omissions that the last comparison reports for it.
       List<Note> notes =
           new ArrayList<>(
-              last.marks().contains(Difference.Mark.CREATED_AGAIN) ? List.of() : last.omissions());
-      notes.removeAll(planned.omissions());
-      notes.addAll(last.remarks());
+              lastDifference.marks().contains(Difference.Mark.CREATED_AGAIN)
+                  ? List.of()
+                  : lastDifference.omissions());
+      notes.removeAll(plannedDifference.omissions());
+      notes.addAll(lastDifference.remarks());
       writer.reportOmissions(path, notes);
-    } else if (planned.state() == Difference.State.MISSING
-        && last.state() != Difference.State.MISSING) {
+    } else if (plannedDifference.state() == Difference.State.MISSING
+        && lastDifference.state() != Difference.State.MISSING) {
       writer.setAdviceIfPartlyWritten(path, ItemProblem.RETRY_WITH_OVERWRITE.note());
-    } else if (isInNewEngine && !last.fields().isEmpty()) {
+    } else if (isInNewEngine && !lastDifference.fieldDiffs().isEmpty()) {
       // A second run would take the new engine's default settings for somebody's changes and keep
       // them, so suggest --overwrite.
       writer.setAdviceIfUnfinished(path, ItemProblem.RETRY_WITH_OVERWRITE.note());

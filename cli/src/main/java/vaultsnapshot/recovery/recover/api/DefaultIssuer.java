@@ -1,6 +1,6 @@
 package vaultsnapshot.recovery.recover.api;
 
-import static vaultsnapshot.recovery.recover.api.CertificateAuthorities.CA_MISSING;
+import static vaultsnapshot.recovery.recover.api.CertificateAuthorities.CA_MISSING_MESSAGE;
 import static vaultsnapshot.recovery.recover.api.CertificateAuthorities.ISSUERS_CONFIG_PATH;
 
 import com.google.gson.JsonObject;
@@ -18,20 +18,20 @@ import vaultsnapshot.recovery.write.api.LiveMount;
  * side effect, so this class also says what must be corrected after an import.
  */
 final class DefaultIssuer {
-  private final LiveMount live;
+  private final LiveMount liveMount;
   private final LiveIssuers liveIssuers;
 
   /** The mount's {@code config/issuers} in the snapshot. */
-  private final JsonObject oldConfig;
+  private final JsonObject snapshotConfig;
 
   private final boolean wasUnsetDuringPlanning;
 
-  DefaultIssuer(LiveMount live, LiveIssuers liveIssuers, JsonObject oldConfig)
+  DefaultIssuer(LiveMount liveMount, LiveIssuers liveIssuers, JsonObject snapshotConfig)
       throws IOException, InterruptedException {
-    this.live = live;
+    this.liveMount = liveMount;
     this.liveIssuers = liveIssuers;
-    this.oldConfig = oldConfig;
-    this.wasUnsetDuringPlanning = !live.exists() || idIn(readConfig()).isEmpty();
+    this.snapshotConfig = snapshotConfig;
+    this.wasUnsetDuringPlanning = !liveMount.exists() || idIn(readConfig()).isEmpty();
   }
 
   /** Returns the default issuer's ID in a {@code config/issuers}, if it has one. */
@@ -39,12 +39,12 @@ final class DefaultIssuer {
     return Json.text(config, "default").filter(id -> !id.isEmpty());
   }
 
-  Optional<String> oldId() {
-    return idIn(oldConfig);
+  Optional<String> idInSnapshot() {
+    return idIn(snapshotConfig);
   }
 
   JsonObject readConfig() throws IOException, InterruptedException {
-    return live.read(ISSUERS_CONFIG_PATH).orElse(Json.of());
+    return liveMount.read(ISSUERS_CONFIG_PATH).orElse(Json.of());
   }
 
   Optional<String> readId() throws IOException, InterruptedException {
@@ -56,59 +56,62 @@ final class DefaultIssuer {
    */
   JsonObject configFor(StoredIssuer issuer) throws ExplainedException {
     String id =
-        liveIssuers.liveIdOf(issuer.id()).orElseThrow(() -> new ExplainedException(CA_MISSING));
-    JsonObject config = oldConfig.deepCopy();
+        liveIssuers
+            .liveIdOf(issuer.id())
+            .orElseThrow(() -> new ExplainedException(CA_MISSING_MESSAGE));
+    JsonObject config = snapshotConfig.deepCopy();
     config.addProperty("default", id);
     return config;
   }
 
   void setTo(StoredIssuer issuer) throws IOException, InterruptedException {
-    live.write(ISSUERS_CONFIG_PATH, configFor(issuer));
+    liveMount.write(ISSUERS_CONFIG_PATH, configFor(issuer));
   }
 
   /**
    * Returns whether an imported issuer should become the default: it was the snapshot's, the mount
    * had none during planning, and nobody else has set one since.
    */
-  boolean shouldBe(StoredIssuer imported) throws IOException, InterruptedException {
-    if (!wasUnsetDuringPlanning || !wasDefaultInSnapshot(imported)) {
+  boolean shouldBecomeDefault(StoredIssuer importedIssuer)
+      throws IOException, InterruptedException {
+    if (!wasUnsetDuringPlanning || !wasDefaultInSnapshot(importedIssuer)) {
       return false;
     }
     // Vault itself makes the first imported issuer the default, so that isn't anybody's choice.
-    Optional<String> current = readId();
-    return current.isEmpty() || liveIssuers.isInSnapshot(current.get());
+    Optional<String> currentId = readId();
+    return currentId.isEmpty() || liveIssuers.isInSnapshot(currentId.get());
   }
 
   /**
    * Returns whether importing an issuer has unintentionally made it the default. With {@code
    * default_follows_latest_issuer}, Vault makes each imported issuer the default.
    */
-  boolean wasDisplacedBy(StoredIssuer imported, Optional<String> idBeforeImport)
+  boolean wasDisplacedBy(StoredIssuer importedIssuer, Optional<String> idBeforeImport)
       throws IOException, InterruptedException {
-    if (idBeforeImport.isEmpty() || wasDefaultInSnapshot(imported)) {
+    if (idBeforeImport.isEmpty() || wasDefaultInSnapshot(importedIssuer)) {
       return false;
     }
-    Optional<String> current = readId();
-    return current.isPresent()
-        && !current.equals(idBeforeImport)
-        && current.equals(liveIssuers.liveIdOf(imported.id()));
+    Optional<String> currentId = readId();
+    return currentId.isPresent()
+        && !currentId.equals(idBeforeImport)
+        && currentId.equals(liveIssuers.liveIdOf(importedIssuer.id()));
   }
 
-  void revertTo(String before) throws IOException, InterruptedException {
+  void revertTo(String previousId) throws IOException, InterruptedException {
     try {
-      live.write(ISSUERS_CONFIG_PATH, Json.of("default", before));
+      liveMount.write(ISSUERS_CONFIG_PATH, Json.of("default", previousId));
     } catch (VaultException failure) {
       throw new ExplainedException(
           "Vault made the imported CA the default issuer, and that couldn't be reverted: %s To revert it, run: vault write %s default=%s"
               .formatted(
                   Failures.messageAsSentence(failure),
-                  live.api().vaultCliArguments(live.path() + ISSUERS_CONFIG_PATH),
-                  Printable.shellWord(before)),
+                  liveMount.api().vaultCliArguments(liveMount.path() + ISSUERS_CONFIG_PATH),
+                  Printable.shellWord(previousId)),
           failure);
     }
   }
 
   private boolean wasDefaultInSnapshot(StoredIssuer issuer) {
-    return oldId().equals(Optional.of(issuer.id()));
+    return idInSnapshot().equals(Optional.of(issuer.id()));
   }
 }

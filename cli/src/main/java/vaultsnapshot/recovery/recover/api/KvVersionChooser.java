@@ -10,17 +10,17 @@ import java.util.TreeSet;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
-import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 
 /**
  * Chooses which version of each KV secret is read from the snapshot, and remembers the secrets that
- * it passes over. Its results are complete once {@link KvSecrets#read} has returned.
+ * it passes over. Its results are complete once {@link KvSecretReader#read} has returned.
  */
-final class KvVersionChooser implements KvSecrets.SecretFilter {
+final class KvVersionChooser implements KvSecretReader.SecretFilter {
   private final ApiItemSource source;
-  private final Set<String> deleted = new TreeSet<>();
+  private final Set<String> deletedNames = new TreeSet<>();
   private final Map<String, Note> reasonsByUnusableName = new HashMap<>();
-  private final Map<String, JsonObject> withoutVersions = new HashMap<>();
+  private final Map<String, JsonObject> versionlessSecrets = new HashMap<>();
   private boolean hasSecretNamedConfig;
 
   KvVersionChooser(ApiItemSource source) {
@@ -38,7 +38,7 @@ final class KvVersionChooser implements KvSecrets.SecretFilter {
    * the user names it, because the deletion may be intended.
    */
   @Override
-  public Optional<Long> version(KvMetadata secret, Instant takenAt) {
+  public Optional<Long> chooseVersion(KvMetadata secret, Instant takenAt) {
     String name = secret.name();
     if (!recordAndTestWanted(name)) {
       return Optional.empty();
@@ -46,20 +46,21 @@ final class KvVersionChooser implements KvSecrets.SecretFilter {
     boolean needsValue =
         source.request.version().isPresent() || source.request.secretChoice().isLimitedToFields();
     if (secret.currentVersion() == 0 && !needsValue) {
-      withoutVersions.put(name, secret.settings());
+      versionlessSecrets.put(name, secret.settings());
       return Optional.empty();
     }
-    if (!source.isNamed(name) && secret.isDeleted(takenAt)) {
-      deleted.add(name);
+    if (!source.isRequestedByExactPath(name) && secret.isDeleted(takenAt)) {
+      deletedNames.add(name);
       return Optional.empty();
     }
     Optional<Long> version = source.request.version();
-    Optional<String> reason = KvSecrets.whyUnreadable(source.displayPath(name), secret, version);
+    Optional<String> reason =
+        KvSecretReader.unreadableVersionMessage(source.displayPath(name), secret, version);
     if (reason.isPresent()) {
       reject(name, ItemProblem.ERROR.note(reason.get()));
       return Optional.empty();
     }
-    return Optional.of(secret.numberOf(version));
+    return Optional.of(secret.resolveVersionNumber(version));
   }
 
   /** Records why a secret counts as absent, although the snapshot has it. */
@@ -68,23 +69,23 @@ final class KvVersionChooser implements KvSecrets.SecretFilter {
   }
 
   /** Returns why nothing was recovered at a name or prefix, if the snapshot has secrets there. */
-  Optional<Note> whyPassedOver(String name) {
+  Optional<Note> findSkipReason(String name) {
     boolean isPrefix = name.isEmpty() || name.endsWith("/");
-    long deletedBelow =
-        isPrefix ? deleted.stream().filter(each -> each.startsWith(name)).count() : 0;
-    if (deletedBelow > 0) {
-      return Optional.of(ItemProblem.ONLY_DELETED_SECRETS.note(deletedBelow));
+    long deletedCount =
+        isPrefix ? deletedNames.stream().filter(each -> each.startsWith(name)).count() : 0;
+    if (deletedCount > 0) {
+      return Optional.of(ItemProblem.ONLY_DELETED_SECRETS.note(deletedCount));
     }
     return Optional.ofNullable(reasonsByUnusableName.get(name));
   }
 
   Set<String> deletedNames() {
-    return deleted;
+    return deletedNames;
   }
 
   /** Returns the metadata settings of the secrets that have no version, by secret name. */
   Map<String, JsonObject> secretsWithoutVersion() {
-    return withoutVersions;
+    return versionlessSecrets;
   }
 
   boolean hasSecretNamedConfig() {

@@ -15,57 +15,61 @@ import vaultsnapshot.recovery.write.api.LiveMount;
  * from the snapshot by its certificate, because an imported issuer gets a new ID.
  */
 final class LiveIssuers {
-  private final LiveMount live;
+  private final LiveMount liveMount;
   private final Map<String, StoredIssuer> storedById;
 
   /** The issuers as the API returns them, by PEM certificate. */
-  private final Map<String, JsonObject> byCertificate = new ConcurrentHashMap<>();
+  private final Map<String, JsonObject> issuersByCertificate = new ConcurrentHashMap<>();
 
   /** Creates a cache that is empty until {@link #readAll} is called. */
-  LiveIssuers(LiveMount live, Map<String, StoredIssuer> storedById) {
-    this.live = live;
+  LiveIssuers(LiveMount liveMount, Map<String, StoredIssuer> storedById) {
+    this.liveMount = liveMount;
     this.storedById = storedById;
   }
 
   void readAll() throws IOException, InterruptedException {
     // An engine that was missing during planning is enabled before the writes. So list its issuers
     // anyway, and treat a refusal as an empty list.
-    Task<List<String>> listing = () -> live.api().list(live.path() + "issuers");
-    byCertificate.clear();
+    Task<List<String>> listIssuerIds = () -> liveMount.api().list(liveMount.path() + "issuers");
+    issuersByCertificate.clear();
     List<String> ids =
-        live.exists()
-            ? listing.run()
-            : Task.runOrEmptyOnPermanentFailure(listing).orElse(List.of());
+        liveMount.exists()
+            ? listIssuerIds.run()
+            : Task.runOrEmptyOnPermanentFailure(listIssuerIds).orElse(List.of());
     for (String id : ids) {
       read(id);
     }
   }
 
   void read(String liveId) throws IOException, InterruptedException {
-    live.read("issuer/" + liveId)
+    liveMount
+        .read("issuer/" + liveId)
         .ifPresent(issuer ->
-            byCertificate.put(Json.text(issuer, "certificate").orElse("").strip(), issuer));
+            issuersByCertificate.put(Json.text(issuer, "certificate").orElse("").strip(), issuer));
   }
 
   /** Caches Vault's response to a write of this issuer. */
   void put(StoredIssuer issuer, JsonObject response) {
-    byCertificate.put(issuer.certificate(), response);
+    issuersByCertificate.put(issuer.certificate(), response);
   }
 
   Optional<JsonObject> find(StoredIssuer issuer) {
-    return Optional.ofNullable(byCertificate.get(issuer.certificate()));
+    return Optional.ofNullable(issuersByCertificate.get(issuer.certificate()));
   }
 
   /** Returns whether the issuer exists together with its private key. */
   boolean hasKeyOf(StoredIssuer issuer) {
-    return !find(issuer).flatMap(found -> Json.text(found, "key_id")).orElse("").isEmpty();
+    return !find(issuer)
+        .flatMap(liveIssuer -> Json.text(liveIssuer, "key_id"))
+        .orElse("")
+        .isEmpty();
   }
 
   /** Translates an issuer's ID in the snapshot. Returns empty if the cluster lacks that issuer. */
   Optional<String> liveIdOf(String oldId) {
     return Optional.ofNullable(storedById.get(oldId))
         .flatMap(this::find)
-        .flatMap(found -> Json.text(found, "issuer_id"));
+        .flatMap(liveIssuer -> Json.text(liveIssuer, "issuer_id"));
   }
 
   boolean isInSnapshot(String liveId) {
@@ -76,7 +80,7 @@ final class LiveIssuers {
    * Returns the issuer's {@code manual_chain} with the IDs that its issuers have in the running
    * cluster, or empty if one of them is missing.
    */
-  Optional<List<String>> chainOf(StoredIssuer issuer) {
+  Optional<List<String>> liveChainOf(StoredIssuer issuer) {
     List<String> chain =
         issuer.manualChain().stream().flatMap(id -> liveIdOf(id).stream()).toList();
     return chain.size() == issuer.manualChain().size() ? Optional.of(chain) : Optional.empty();
@@ -85,7 +89,7 @@ final class LiveIssuers {
   /** Returns whether an issuer with another certificate now has this issuer's name. */
   boolean hasNamesake(StoredIssuer issuer) {
     return issuer.name().isPresent()
-        && byCertificate.entrySet().stream()
+        && issuersByCertificate.entrySet().stream()
             .anyMatch(other ->
                 Json.text(other.getValue(), "issuer_name").equals(issuer.name())
                     && !other.getKey().equals(issuer.certificate()));

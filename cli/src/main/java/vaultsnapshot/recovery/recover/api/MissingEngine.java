@@ -23,68 +23,68 @@ import vaultsnapshot.recovery.write.api.LiveMount;
 
 /** Enables a secrets engine that is in the snapshot, but missing from the running cluster. */
 final class MissingEngine {
-  private static final Duration UPGRADE_LIMIT = Duration.ofSeconds(30);
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
 
-  private final LiveMount live;
-  private final Mount stored;
+  private final LiveMount liveMount;
+  private final Mount storedMount;
   private final String shownPath;
-  private Optional<FullPath> listedAt = Optional.empty();
-  private boolean isRequested;
+  private Optional<FullPath> pathInPlan = Optional.empty();
+  private boolean mayHaveEnabled;
   private boolean isEnabled;
 
   /**
    * Describes the engine to enable.
    *
-   * @param live the mount to create in the running cluster, with its type and options from the
+   * @param liveMount the mount to create in the running cluster, with its type and options from the
    *     snapshot
    * @param shownPath the new mount's path, relative to the user's namespace
    */
-  MissingEngine(LiveMount live, Mount stored, String shownPath) {
-    this.live = live;
-    this.stored = stored;
+  MissingEngine(LiveMount liveMount, Mount storedMount, String shownPath) {
+    this.liveMount = liveMount;
+    this.storedMount = storedMount;
     this.shownPath = shownPath;
   }
 
-  LiveMount live() {
-    return live;
+  LiveMount liveMount() {
+    return liveMount;
   }
 
   /** Returns the equivalent {@code vault secrets enable} command, which the plan shows. */
-  String command() {
+  String equivalentCommand() {
     List<String> words = new ArrayList<>(List.of("vault secrets enable"));
-    if (!live.path().equals(shownPath)) {
-      words.add("-namespace=" + Printable.shellWord(live.api().namespace()));
+    if (!liveMount.path().equals(shownPath)) {
+      words.add("-namespace=" + Printable.shellWord(liveMount.api().namespace()));
     }
     words.add("-path=" + Printable.shellWord(mountPath()));
     Json.text(options(), "version")
         .ifPresent(number -> words.add("-version=" + Printable.shellWord(number)));
-    Json.wholeNumber(stored.settings(), "max_lease_ttl")
+    Json.wholeNumber(storedMount.settings(), "max_lease_ttl")
         .ifPresent(seconds -> words.add("-max-lease-ttl=" + seconds + "s"));
-    flags().forEach(flag -> words.add("-" + flag.replace('_', '-')));
-    words.add(stored.type());
+    enabledFlags().forEach(flag -> words.add("-" + flag.replace('_', '-')));
+    words.add(storedMount.type());
     return String.join(" ", words);
   }
 
   private String mountPath() {
-    return live.path().replaceFirst("/$", "");
+    return liveMount.path().replaceFirst("/$", "");
   }
 
   private JsonObject options() {
-    return Json.objectOrEmpty(stored.tableEntry(), "options");
+    return Json.objectOrEmpty(storedMount.tableEntry(), "options");
   }
 
-  private Stream<String> flags() {
+  private Stream<String> enabledFlags() {
     return Stream.of("local", "seal_wrap", "external_entropy_access")
-        .filter(name -> Json.flag(stored.tableEntry(), name).orElse(false));
+        .filter(name -> Json.flag(storedMount.tableEntry(), name).orElse(false));
   }
 
-  WriteStep step(PlannedChange change) {
-    listedAt = Optional.of(change.path());
+  WriteStep createStep(PlannedChange change) {
+    pathInPlan = Optional.of(change.path());
     return new WriteStep(
         Phase.DATA,
-        live.api().namespace(),
+        liveMount.api().namespace(),
         List.of(change),
-        writer -> isEnabled = writer.attempt(this::read));
+        writer -> isEnabled = writer.tryWrite(this::readState));
   }
 
   /**
@@ -92,23 +92,23 @@ final class MissingEngine {
    * items as failed. They mustn't be written, because somebody else's engine may be at that path.
    */
   boolean failItemsIfNotEnabled(StepWriter writer) {
-    return !isEnabled && writer.failRestIfBlockedBy(listedAt.orElseThrow());
+    return !isEnabled && writer.failRestIfBlockedBy(pathInPlan.orElseThrow());
   }
 
-  private Probe.ItemState read() throws IOException, InterruptedException {
+  private Probe.ItemState readState() throws IOException, InterruptedException {
     if (!isMounted()) {
       return new Probe.Pending(this::enable);
     }
-    if (!isRequested) {
+    if (!mayHaveEnabled) {
       return Probe.CHANGED;
     }
     // A new KV v2 engine refuses all requests for a moment, so wait until it responds.
-    if (live.isVersioned()
+    if (liveMount.isVersioned()
         && !PollingClock.REAL_TIME.pollUntil(
-            UPGRADE_LIMIT, () -> live.read("config").isPresent())) {
+            READY_TIMEOUT, () -> liveMount.read("config").isPresent())) {
       // The engine still isn't ready. Send the request once more, so that it throws with Vault's
       // error message.
-      live.read("config");
+      liveMount.read("config");
     }
     return Probe.DONE;
   }
@@ -119,32 +119,32 @@ final class MissingEngine {
    * usual lookup then misses it.
    */
   private boolean isMounted() throws IOException, InterruptedException {
-    return LiveMount.find(live.api(), live.path()).isPresent()
-        || live.api().readIfAllowed("sys/mounts").has(live.path());
+    return LiveMount.find(liveMount.api(), liveMount.path()).isPresent()
+        || liveMount.api().readIfAllowed("sys/mounts").has(liveMount.path());
   }
 
   /** Enables the engine with its stored type, options and settings. */
   private void enable() throws IOException, InterruptedException {
     JsonObject body =
         Json.of(
-            "type", stored.type(),
-            "description", Json.text(stored.tableEntry(), "description").orElse(""),
+            "type", storedMount.type(),
+            "description", Json.text(storedMount.tableEntry(), "description").orElse(""),
             "options", options(),
-            "config", stored.settings());
-    flags().forEach(flag -> body.addProperty(flag, true));
-    if (!Plugin.of(stored).version().isEmpty()) {
-      body.addProperty("plugin_version", Plugin.of(stored).version());
+            "config", storedMount.settings());
+    enabledFlags().forEach(flag -> body.addProperty(flag, true));
+    if (!Plugin.of(storedMount).version().isEmpty()) {
+      body.addProperty("plugin_version", Plugin.of(storedMount).version());
     }
     try {
-      live.api().write("sys/mounts/" + mountPath(), body);
-      isRequested = true;
+      liveMount.api().write("sys/mounts/" + mountPath(), body);
+      mayHaveEnabled = true;
     } catch (VaultException failure) {
       // After a transient failure, the request may still have enabled the engine. After a definite
       // refusal, any engine at this path is somebody else's.
-      isRequested = failure.canRetry();
+      mayHaveEnabled = failure.canRetry();
       throw failure;
     }
     // Wait until the mount is visible, because an OpenBao standby learns of it a moment later.
-    PollingClock.REAL_TIME.pollUntil(UPGRADE_LIMIT, this::isMounted);
+    PollingClock.REAL_TIME.pollUntil(READY_TIMEOUT, this::isMounted);
   }
 }

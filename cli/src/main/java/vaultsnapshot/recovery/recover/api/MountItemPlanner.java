@@ -46,7 +46,7 @@ final class MountItemPlanner {
   private final ApiSteps steps;
   private final RecoverComparedPaths comparedPaths;
   private final NamespacedMount mount;
-  private final LiveMount live;
+  private final LiveMount liveMount;
   private final ApiKind kind;
   private final Selection selection;
   private final ApiItemSource source;
@@ -74,7 +74,7 @@ final class MountItemPlanner {
   /**
    * Prepares to plan some paths of a mount in the snapshot.
    *
-   * @param live the mount that receives the items. If it doesn't exist, the plan enables it
+   * @param liveMount the mount that receives the items. If it doesn't exist, the plan enables it
    */
   MountItemPlanner(
       RecoveryRequest request,
@@ -83,7 +83,7 @@ final class MountItemPlanner {
       ApiSteps steps,
       RecoverComparedPaths comparedPaths,
       NamespacedMount mount,
-      LiveMount live,
+      LiveMount liveMount,
       List<WantedPath> paths)
       throws IOException, InterruptedException {
     this.request = request;
@@ -91,12 +91,18 @@ final class MountItemPlanner {
     this.steps = steps;
     this.comparedPaths = comparedPaths;
     this.mount = mount;
-    this.live = live;
+    this.liveMount = liveMount;
     this.kind = ApiKind.of(mount.entry()).orElseThrow();
-    this.selection = request.selection().with(paths);
+    this.selection = request.selection().withPaths(paths);
     this.source =
         new ApiItemSource(
-            request, older, mount, live, selection, this::recordAndTestCompared, draft::isLeftOut);
+            request,
+            older,
+            mount,
+            liveMount,
+            selection,
+            this::recordAndTestHandledHere,
+            draft::isLeftOut);
     this.items = kind.itemsOf(source);
     this.reader = new MountItemReader(source, items);
   }
@@ -106,13 +112,13 @@ final class MountItemPlanner {
     reader.forEach(
         item -> draft.matches().markFound(selection, mount.pathText() + item.name()),
         this::compare);
-    List<Skip> skipped = new ArrayList<>();
+    List<Skip> skips = new ArrayList<>();
     for (String name : items.deletedNames()) {
-      skipped.add(omitted(mount.path().resolve(name), MergeSkipReason.ALREADY_DELETED.note()));
+      skips.add(omissionAt(mount.path().resolve(name), MergeSkipReason.ALREADY_DELETED.note()));
     }
     List<ApiItem> settings = selectSettings();
     if (selection.paths().stream().noneMatch(draft.matches()::isFound)) {
-      return new Result(identityPaths, skipped, List.of(), List.of());
+      return new Result(identityPaths, skips, List.of(), List.of());
     }
 
     for (ApiItem item : settings) {
@@ -121,16 +127,16 @@ final class MountItemPlanner {
     List<Note> writeNotices = new ArrayList<>();
     planDestination().ifPresent(writeNotices::add);
     writeNotices.addAll(lostEngineNotices(liveMounts));
-    skipped.addAll(findUncomparedItems());
+    skips.addAll(findUncomparedItems());
     addStep(settings);
-    return new Result(identityPaths, skipped, writeNotices, driftNotices());
+    return new Result(identityPaths, skips, writeNotices, driftNotices());
   }
 
   /**
    * Records that the snapshot has an item, and returns whether this class compares it. Selected
    * items are left to other planners if they are identities, or assigned to the pause.
    */
-  private boolean recordAndTestCompared(String path) {
+  private boolean recordAndTestHandledHere(String path) {
     if (!draft.matches().recordAndTestSelected(selection, path)) {
       return false;
     }
@@ -154,11 +160,12 @@ final class MountItemPlanner {
    * wants only one secret.
    */
   private List<ApiItem> selectSettings() throws IOException, InterruptedException {
-    List<ApiItem> wanted = new ArrayList<>();
-    boolean isWholeMount = isMountRequested() && source.targetOf("").isEmpty();
-    boolean needsMountSettings = mount.entry().isUserMounted() && (isWholeMount || !live.exists());
+    List<ApiItem> wantedSettings = new ArrayList<>();
+    boolean isWholeMount = isWholeMountRequested() && source.targetOf("").isEmpty();
+    boolean needsMountSettings =
+        mount.entry().isUserMounted() && (isWholeMount || !liveMount.exists());
     if (needsMountSettings && !selection.excludes(mount.pathText())) {
-      wanted.add(MountSettings.ofMount(mount.entry(), live));
+      wantedSettings.add(MountSettings.mountItem(mount.entry(), liveMount));
     }
 
     for (ApiItem item : items.settings()) {
@@ -167,39 +174,41 @@ final class MountItemPlanner {
       if (isSelected) {
         // Settings don't mark a request for the whole mount as found, so that a mount with
         // nothing but settings counts as empty.
-        selection.pathsOf(path).stream()
-            .filter(typed -> !nameOf(typed).isEmpty())
+        selection.pathsSelecting(path).stream()
+            .filter(requestedPath -> !nameOf(requestedPath).isEmpty())
             .forEach(draft.matches()::markFound);
       }
 
       boolean keepsName = source.targetOf(item.name()).equals(item.name());
-      boolean isNeededByNewMount = !live.exists() && !selection.excludes(path);
+      boolean isNeededByNewMount = !liveMount.exists() && !selection.excludes(path);
       if (keepsName && (isSelected || isNeededByNewMount)) {
-        wanted.add(item);
-      } else if (live.exists()
+        wantedSettings.add(item);
+      } else if (liveMount.exists()
           && !draft.isAssignedToPause(path)
           && item.sharedPathSuffix().isEmpty()) {
-        comparedPaths.addUnrequested(
-            live.fullPath() + item.name(), () -> item.comparer().compare(item.name()));
+        comparedPaths.addUnrequestedSettings(
+            liveMount.fullPath() + item.name(), () -> item.comparer().compare(item.name()));
       }
     }
-    return wanted;
+    return wantedSettings;
   }
 
   private void compare(ApiItem item) throws IOException, InterruptedException {
     String key = reader.keyOf(item);
-    boolean isNamed = source.isNamed(item.name()) && item.sharedPathSuffix().isEmpty();
-    if (live.exists()) {
-      draft.compare(key, reader.comparisonOf(item), isNamed);
+    boolean isNamed =
+        source.isRequestedByExactPath(item.name()) && item.sharedPathSuffix().isEmpty();
+    if (liveMount.exists()) {
+      draft.compare(key, reader.comparisonTaskFor(item), isNamed);
     } else if (!equalsDefaultsOfNewEngine(item)) {
-      draft.compare(key, () -> LiveComparison.of(item.differenceInNewEngine().read()), isNamed);
+      draft.compare(
+          key, () -> LiveComparison.withoutWrite(item.differenceInNewEngine().read()), isNamed);
     }
 
     if (!draft.writes(key)) {
       return;
     }
     if (kind == ApiKind.SYSTEM && Policies.isPolicy(mount.namespace(), new FullPath(key))) {
-      steps.addPolicy(mount.namespace(), key, reader.comparisonOf(item));
+      steps.addPolicy(mount.namespace(), key, reader.comparisonTaskFor(item));
     } else {
       writtenKeys.add(key);
     }
@@ -214,16 +223,17 @@ final class MountItemPlanner {
 
   /** Plans to enable the receiving mount if it is missing, and returns the notice that says so. */
   private Optional<Note> planDestination() {
-    if (live.exists()) {
+    if (liveMount.exists()) {
       if (mount.entry().isUserMounted()) {
-        comparedPaths.addDestination(live);
+        comparedPaths.addDestination(liveMount);
       }
       return Optional.empty();
     }
-    MissingEngine missing =
-        new MissingEngine(live, mount.entry(), request.displayPath(live.fullPath()));
-    steps.enable(missing);
-    return Optional.of(PlanNotice.ENABLES_ENGINE.noteAbout(livePath(), missing.command()));
+    MissingEngine missingEngine =
+        new MissingEngine(liveMount, mount.entry(), request.displayPath(liveMount.fullPath()));
+    steps.addMissingEngine(missingEngine);
+    return Optional.of(
+        PlanNotice.ENABLES_ENGINE.noteAbout(livePath(), missingEngine.equivalentCommand()));
   }
 
   /** Says what the API can't recover if the snapshot's engine was disabled or replaced. */
@@ -234,13 +244,13 @@ final class MountItemPlanner {
       notices.add(PlanNotice.DIFFERENT_ENGINE.noteAbout(livePath()));
     }
     if (isEngineLost()) {
-      boolean canBeWhole = liveMounts.isOriginalNamespace(source.older, mount.namespace());
-      Optional<PlanNotice> loss = items.noticeIfEngineIsGone();
-      if (loss.isPresent()) {
+      boolean canRecoverWhole = liveMounts.isOriginalNamespace(source.older, mount.namespace());
+      Optional<PlanNotice> lossNotice = items.noticeIfEngineIsGone();
+      if (lossNotice.isPresent()) {
         notices.add(
-            canBeWhole
-                ? loss.get().noteAbout(livePath())
-                : loss.get().noteAbout(livePath(), PlanNotice.IN_OTHER_NAMESPACE));
+            canRecoverWhole
+                ? lossNotice.get().noteAbout(livePath())
+                : lossNotice.get().noteAbout(livePath(), PlanNotice.IN_OTHER_NAMESPACE));
       }
     }
     return notices;
@@ -249,8 +259,8 @@ final class MountItemPlanner {
   private List<Note> driftNotices() {
     List<Note> notices = new ArrayList<>();
     // If the user asked for the whole mount, the plan has an entry for the move instead.
-    boolean isMoved = isOriginalEngine() && !live.fullPath().equals(mount.pathText());
-    if (isMoved && !isMountRequested() && !source.hasOtherTarget()) {
+    boolean isMoved = isOriginalEngine() && !liveMount.fullPath().equals(mount.pathText());
+    if (isMoved && !isWholeMountRequested() && !source.hasOtherTarget()) {
       notices.add(PlanNotice.FOLLOWS_MOVED_MOUNT.noteAbout(livePath()));
     }
     notices.addAll(items.engineChangeNotices());
@@ -264,12 +274,12 @@ final class MountItemPlanner {
     }
     // Search a lost engine too, so that an exclusion of such an item counts as used.
     Set<String> paths =
-        UncomparedItems.find(source.older, mount, kind, this::recordAndTestSelectedForApi);
+        UncomparedItems.findPaths(source.older, mount, kind, this::recordAndTestSelectedForApi);
     if (isEngineLost()) {
       return List.of();
     }
     return paths.stream()
-        .map(path -> omitted(new FullPath(path), IntendedOmission.UNCOMPARED.note()))
+        .map(path -> omissionAt(new FullPath(path), IntendedOmission.UNCOMPARED.note()))
         .toList();
   }
 
@@ -278,12 +288,12 @@ final class MountItemPlanner {
     Predicate<String> isSecret = key -> kind == ApiKind.KV && !settingKeys.contains(key);
     List<String> issuerKeys =
         writtenKeys.stream()
-            .filter(key -> kind == ApiKind.PKI && key.startsWith(live.fullPath() + "issuer/"))
+            .filter(key -> kind == ApiKind.PKI && key.startsWith(liveMount.fullPath() + "issuer/"))
             .toList();
     steps.add(
         new ApiSteps.ItemGroup(
             kind == ApiKind.SYSTEM ? Phase.SYSTEM : Phase.DATA,
-            live.api().namespace(),
+            liveMount.api().namespace(),
             writtenKeys,
             isSecret,
             new MountWriteOrder(reader, draft, settings, issuerKeys)));
@@ -291,18 +301,20 @@ final class MountItemPlanner {
 
   /** Returns the requested paths that {@link #plan} didn't find, each with the reasons. */
   Map<WantedPath, List<Note>> explainAbsentPaths() throws IOException {
-    List<WantedPath> absent =
+    List<WantedPath> absentPaths =
         selection.paths().stream().filter(path -> !draft.matches().isFound(path)).toList();
-    Map<String, Note> reasons = items.explainAbsence(absent.stream().map(this::nameOf).toList());
-    Map<WantedPath, List<Note>> explained = new LinkedHashMap<>();
-    for (WantedPath path : absent) {
+    Map<String, Note> reasons =
+        items.explainAbsence(absentPaths.stream().map(this::nameOf).toList());
+    Map<WantedPath, List<Note>> reasonsByPath = new LinkedHashMap<>();
+    for (WantedPath path : absentPaths) {
       Note reason = reasons.get(nameOf(path));
       if (reason == null && draft.matches().lacksTrailingSlash(path)) {
         throw missingSlashError(path);
       }
-      explained.put(path, List.of(reason != null ? reason : ItemProblem.NOT_IN_SNAPSHOT.note()));
+      reasonsByPath.put(
+          path, List.of(reason != null ? reason : ItemProblem.NOT_IN_SNAPSHOT.note()));
     }
-    return explained;
+    return reasonsByPath;
   }
 
   private ExplainedException missingSlashError(WantedPath path) {
@@ -319,31 +331,33 @@ final class MountItemPlanner {
             + Printable.shellWord(request.displayPath(path.path()) + "/"));
   }
 
-  private boolean isMountRequested() {
+  private boolean isWholeMountRequested() {
     return source.requestedNames().contains("");
   }
 
   private boolean isOriginalEngine() {
-    return live.exists() && live.uuid().equals(mount.uuid());
+    return liveMount.exists() && liveMount.uuid().equals(mount.uuid());
   }
 
   private boolean isReplacedByOtherEngine() {
-    return live.exists() && !isOriginalEngine() && live.fullPath().equals(mount.pathText());
+    return liveMount.exists()
+        && !isOriginalEngine()
+        && liveMount.fullPath().equals(mount.pathText());
   }
 
   private boolean isEngineLost() {
-    return !live.exists() || isReplacedByOtherEngine();
+    return !liveMount.exists() || isReplacedByOtherEngine();
   }
 
   private FullPath livePath() {
-    return new FullPath(live.fullPath());
+    return new FullPath(liveMount.fullPath());
   }
 
   private String nameOf(WantedPath path) {
     return path.path().substring(mount.pathText().length());
   }
 
-  private static Skip omitted(FullPath path, Note reason) {
+  private static Skip omissionAt(FullPath path, Note reason) {
     return new Skip(path, Skip.Category.OMITTED, reason);
   }
 }

@@ -25,21 +25,21 @@ record MountItemReader(ApiItemSource source, ApiItems items) {
    */
   void forEach(Consumer<ApiItem> onRead, Receiver<ApiItem> action)
       throws IOException, InterruptedException {
-    List<ApiItem> last = new ArrayList<>();
+    List<ApiItem> deferredItems = new ArrayList<>();
     ParallelCalls.run(
-        source.live.api().parallelism(),
+        source.liveMount.api().parallelism(),
         calls ->
             items.read(item -> {
               onRead.accept(item);
-              if (items.areOrdered()) {
+              if (items.mustBeWrittenInOrder()) {
                 action.accept(item);
-              } else if (items.disturbsOthers(item)) {
-                last.add(item);
+              } else if (items.mayBreakConcurrentRequests(item)) {
+                deferredItems.add(item);
               } else {
                 calls.add(() -> action.accept(item));
               }
             }));
-    for (ApiItem item : last) {
+    for (ApiItem item : deferredItems) {
       action.accept(item);
     }
   }
@@ -48,11 +48,11 @@ record MountItemReader(ApiItemSource source, ApiItems items) {
    * Returns an item's key in the {@link PlanDraft}, which is based on the path it is written to.
    */
   String keyOf(ApiItem item) {
-    return source.live.fullPath() + source.targetOf(item.name()) + item.sharedPathSuffix();
+    return source.liveMount.fullPath() + source.targetOf(item.name()) + item.sharedPathSuffix();
   }
 
   /** Returns a task that compares an item with the running cluster each time that it runs. */
-  Task<LiveComparison> comparisonOf(ApiItem item) {
+  Task<LiveComparison> comparisonTaskFor(ApiItem item) {
     return () -> item.comparer().compare(source.targetOf(item.name()));
   }
 }

@@ -18,18 +18,19 @@ record MountWriteOrder(
     implements ApiSteps.Reader {
 
   @Override
-  public void forEach(StepWriter writer, ApiSteps.Action write)
+  public void forEach(StepWriter writer, ApiSteps.Action writeAction)
       throws IOException, InterruptedException {
     ApiItemSource source = reader.source();
-    if (source.live.exists() && source.mount.entry().isUserMounted()) {
-      source.live.requireUnchanged();
+    if (source.liveMount.exists() && source.mount.entry().isUserMounted()) {
+      source.liveMount.requireUnchanged();
     }
 
     for (ApiItem item : settings) {
       String key = reader.keyOf(item);
-      write.run(key, reader.comparisonOf(item));
+      writeAction.run(key, reader.comparisonTaskFor(item));
       // Under the wrong KV limits, writing a secret could destroy versions that the plan keeps.
-      boolean changesLimits = KvVersionLimits.includesLimitField(draft.differenceOf(key).fields());
+      boolean changesLimits =
+          KvVersionLimits.includesLimitField(draft.differenceOf(key).fieldDiffs());
       if (changesLimits && writer.failRestIfBlockedBy(PlanDraft.pathOf(key))) {
         return;
       }
@@ -41,7 +42,7 @@ record MountWriteOrder(
         item -> {
           boolean isHeldBack = item.name().startsWith("roles/") && failRestIfIssuerFailed(writer);
           if (!isHeldBack) {
-            write.run(reader.keyOf(item), reader.comparisonOf(item));
+            writeAction.run(reader.keyOf(item), reader.comparisonTaskFor(item));
           }
         });
   }

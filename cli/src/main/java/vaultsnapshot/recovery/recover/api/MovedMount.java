@@ -29,42 +29,45 @@ final class MovedMount {
 
   LiveComparison compare() throws IOException, InterruptedException {
     LiveMounts mounts = new LiveMounts(request.api());
-    LiveMount live =
+    LiveMount liveMount =
         mounts
             .find(mount)
             .orElseThrow(() ->
                 new ExplainedException(
                     "This secrets engine is no longer mounted in Vault. To get it back, run 'recover MOUNT/ --whole'."));
-    if (live.fullPath().equals(mount.pathText())) {
-      return LiveComparison.of(Difference.SAME);
+    if (liveMount.fullPath().equals(mount.pathText())) {
+      return LiveComparison.withoutWrite(Difference.SAME);
     }
-    FullPath from = new FullPath(live.fullPath());
-    if (request.overwrite() && mounts.atPathOf(mount).isPresent()) {
-      return LiveComparison.of(
-          Difference.notWrittenBecause(ItemProblem.MOUNT_PATH_TAKEN.noteAbout(from)));
+    FullPath currentPath = new FullPath(liveMount.fullPath());
+    if (request.allowsOverwrite() && mounts.findAtPathOf(mount).isPresent()) {
+      return LiveComparison.withoutWrite(
+          Difference.notWrittenBecause(ItemProblem.MOUNT_PATH_TAKEN.noteAbout(currentPath)));
     }
-    if (request.overwrite() && hasIssuedOperatorToken(live)) {
-      return LiveComparison.of(
+    if (request.allowsOverwrite() && hasIssuedOperatorToken(liveMount)) {
+      return LiveComparison.withoutWrite(
           Difference.of(
               State.FINAL,
               List.of(
-                  ItemProblem.TOKEN_LOSES_MOUNT.noteAbout(from),
+                  ItemProblem.TOKEN_LOSES_MOUNT.noteAbout(currentPath),
                   ItemProblem.NEEDS_OTHER_TOKEN.note())));
     }
     return new LiveComparison(
         Difference.of(
                 State.LOSES_VALUE,
-                List.of(SideEffect.MOVES_MOUNT.noteAbout(from), SideEffect.REVOKES_LEASES.note()))
-            .withWrittenPaths(List.of(from))
-            .withLiveValuesHashed(from),
-        () -> Remount.move(live, mount));
+                List.of(
+                    SideEffect.MOVES_MOUNT.noteAbout(currentPath),
+                    SideEffect.REVOKES_LEASES.note()))
+            .withWrittenPaths(List.of(currentPath))
+            .withLiveValuesHashed(currentPath),
+        () -> Remount.move(liveMount, mount));
   }
 
-  private boolean hasIssuedOperatorToken(LiveMount live) throws IOException, InterruptedException {
+  private boolean hasIssuedOperatorToken(LiveMount liveMount)
+      throws IOException, InterruptedException {
     if (!mount.entry().isAuthMethod()) {
       return false;
     }
     TokenStatus token = request.api().lookUpToken();
-    return FullPath.of(token.namespace(), token.path()).text().startsWith(live.fullPath());
+    return FullPath.of(token.namespace(), token.path()).text().startsWith(liveMount.fullPath());
   }
 }

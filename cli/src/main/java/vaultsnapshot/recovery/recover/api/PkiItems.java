@@ -30,51 +30,54 @@ import vaultsnapshot.recovery.write.api.SourceAndTargetProducts;
  * without a certificate, and roles.
  */
 public final class PkiItems implements ApiItems {
-  private static final Pattern RECORDS =
+  private static final Pattern RECORD_KEY_PATTERN =
       Pattern.compile("config/(issuer/.+|key/.+|issuers|ca_bundle|cluster|crl)|urls|role/.+");
 
   private final Map<String, JsonObject> records;
-  private final LiveMount live;
-  private final Predicate<String> wants;
+  private final LiveMount liveMount;
+  private final Predicate<String> isWanted;
   private final CertificateAuthorities authorities;
   private final PkiRoles roles;
 
   /**
    * Creates the items of one PKI engine.
    *
-   * @param records the engine's storage records in the snapshot that match {@link #RECORDS}
-   * @param wants tests whether to read the item with a given name, as {@link
+   * @param records the engine's storage records in the snapshot that match {@link
+   *     #RECORD_KEY_PATTERN}
+   * @param isWanted tests whether to read the item with a given name, as {@link
    *     ApiItemSource#recordAndTestWanted} does
-   * @param selects tests whether this run tries to recover the item with a given name, as {@link
+   * @param isSelected tests whether this run tries to recover the item with a given name, as {@link
    *     ApiItemSource#selects} does
    * @param oldPath the engine's path in the snapshot
    */
   PkiItems(
       Map<String, JsonObject> records,
-      LiveMount live,
+      LiveMount liveMount,
       SourceAndTargetProducts products,
-      Predicate<String> wants,
-      Predicate<String> selects,
+      Predicate<String> isWanted,
+      Predicate<String> isSelected,
       FullPath oldPath)
       throws IOException, InterruptedException {
     this.records = records;
-    this.live = live;
-    this.wants = wants;
-    this.authorities = new CertificateAuthorities(records, live, products, selects, oldPath);
-    this.roles = new PkiRoles(live, products, authorities);
+    this.liveMount = liveMount;
+    this.isWanted = isWanted;
+    this.authorities =
+        new CertificateAuthorities(records, liveMount, products, isSelected, oldPath);
+    this.roles = new PkiRoles(liveMount, products, authorities);
   }
 
   public static PkiItems of(ApiItemSource source) throws IOException, InterruptedException {
-    String typed = source.requestedNames().getFirst();
-    if (typed.matches("(?s)(issuer|key)/.*") && !source.targetOf(typed).equals(typed)) {
+    String requestedName = source.requestedNames().getFirst();
+    if (requestedName.matches("(?s)(issuer|key)/.*")
+        && !source.targetOf(requestedName).equals(requestedName)) {
       throw new ExplainedException(
           "--to can copy an issuer or key to another mount, but can't rename it. Keep the same issuer/NAME or key/NAME at the end of the path.");
     }
     return new PkiItems(
-        source.namespace().readEntries(source.mount.entry(), RECORDS),
-        source.live,
+        source.namespace().readEntries(source.mount.entry(), RECORD_KEY_PATTERN),
+        source.liveMount,
         source.products(),
-        name -> source.recordAndTestWanted(name) && !isImplied(name, source),
+        name -> source.recordAndTestWanted(name) && !isImpliedDefaultIssuer(name, source),
         source::selects,
         source.mount.path());
   }
@@ -83,32 +86,33 @@ public final class PkiItems implements ApiItems {
    * Returns whether the item is the default issuer setting and needs no write of its own. In an
    * engine that this run enables, importing the default issuer also makes it the default.
    */
-  private static boolean isImplied(String name, ApiItemSource source) {
+  private static boolean isImpliedDefaultIssuer(String name, ApiItemSource source) {
     return name.equals(CertificateAuthorities.ISSUERS_CONFIG_PATH)
-        && !source.live.exists()
-        && !source.isNamed(name);
+        && !source.liveMount.exists()
+        && !source.isRequestedByExactPath(name);
   }
 
   /**
    * Returns the records whose storage keys start with a prefix, keyed by the rest of the storage
    * key.
    */
-  static Map<String, JsonObject> underPrefix(Map<String, JsonObject> records, String prefix) {
-    Map<String, JsonObject> found = new TreeMap<>();
+  static Map<String, JsonObject> recordsUnder(Map<String, JsonObject> records, String prefix) {
+    Map<String, JsonObject> recordsByName = new TreeMap<>();
     records.forEach((name, record) -> {
       if (name.startsWith(prefix)) {
-        found.put(name.substring(prefix.length()), record);
+        recordsByName.put(name.substring(prefix.length()), record);
       }
     });
-    return found;
+    return recordsByName;
   }
 
   @Override
   public void read(Receiver<ApiItem> receiver) throws IOException, InterruptedException {
     List<ApiItem> items = new ArrayList<>(authorities.read());
-    underPrefix(records, "role/").forEach((name, stored) -> items.add(roles.item(name, stored)));
+    recordsUnder(records, "role/")
+        .forEach((name, storedRole) -> items.add(roles.item(name, storedRole)));
     for (ApiItem item : items) {
-      if (wants.test(item.name())) {
+      if (isWanted.test(item.name())) {
         authorities.requireImportable(item.name());
         receiver.accept(item);
       }
@@ -116,19 +120,22 @@ public final class PkiItems implements ApiItems {
   }
 
   @Override
-  public boolean areOrdered() {
+  public boolean mustBeWrittenInOrder() {
     return true;
   }
 
   @Override
   public List<ApiItem> settings() {
     List<ApiItem> items = new ArrayList<>();
-    for (Map.Entry<String, String> names : new TreeMap<>(PkiComparer.SETTINGS).entrySet()) {
-      JsonObject wanted = PkiComparer.settingsOf(records.getOrDefault(names.getValue(), Json.of()));
-      ApiItem item = PkiComparer.settingsItem(live, names.getKey(), wanted);
+    for (Map.Entry<String, String> apiAndStorageName :
+        new TreeMap<>(PkiComparer.SETTINGS_KEYS_BY_API_PATH).entrySet()) {
+      JsonObject wantedSettings =
+          PkiComparer.toApiSettings(records.getOrDefault(apiAndStorageName.getValue(), Json.of()));
+      ApiItem item =
+          PkiComparer.settingsItem(liveMount, apiAndStorageName.getKey(), wantedSettings);
       items.add(
-          names.getKey().equals(OneWaySettings.PKI_ADDRESSES)
-              ? keepingAddresses(item, wanted)
+          apiAndStorageName.getKey().equals(OneWaySettings.PKI_CLUSTER_CONFIG_PATH)
+              ? withUnremovableUrlsKept(item, wantedSettings)
               : item);
     }
     return items;
@@ -138,23 +145,23 @@ public final class PkiItems implements ApiItems {
    * Wraps the item for {@code config/cluster}, whose URLs the API can't unset. A URL that the
    * snapshot doesn't have keeps its current value, and is reported as needing {@code --exact}.
    */
-  private ApiItem keepingAddresses(ApiItem item, JsonObject wanted) {
+  private ApiItem withUnremovableUrlsKept(ApiItem item, JsonObject wantedSettings) {
     return new ApiItem(
         item.name(),
         target -> {
-          JsonObject current = live.read(target).orElse(Json.of());
-          JsonObject possible = wanted.deepCopy();
+          JsonObject currentSettings = liveMount.read(target).orElse(Json.of());
+          JsonObject writableSettings = wantedSettings.deepCopy();
           List<Note> problems = new ArrayList<>();
-          for (String field : OneWaySettings.urlFieldsToUnset(wanted, current)) {
-            possible.add(field, current.get(field));
+          for (String field : OneWaySettings.urlFieldsToUnset(wantedSettings, currentSettings)) {
+            writableSettings.add(field, currentSettings.get(field));
             problems.add(ItemProblem.NEEDS_EXACT.note(field));
           }
           LiveComparison comparison =
-              new JsonItem(possible, FieldRules.ofApi())
-                  .asSettings(item.name(), live)
+              new JsonItem(writableSettings, FieldRules.forApiFormat())
+                  .asSettings(item.name(), liveMount)
                   .comparer()
                   .compare(target);
-          return comparison.with(comparison.difference().withProblems(problems));
+          return comparison.withDifference(comparison.difference().withProblems(problems));
         },
         item.differenceInNewEngine());
   }

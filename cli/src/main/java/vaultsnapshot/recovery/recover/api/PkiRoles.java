@@ -1,6 +1,6 @@
 package vaultsnapshot.recovery.recover.api;
 
-import static vaultsnapshot.recovery.write.api.PkiComparer.ISSUER;
+import static vaultsnapshot.recovery.write.api.PkiComparer.ISSUER_FIELD;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -19,50 +19,52 @@ import vaultsnapshot.recovery.write.api.SourceAndTargetProducts;
 /** The roles of a PKI engine. Each refers to its issuer by name, by ID, or as {@code default}. */
 final class PkiRoles {
 
-  private final LiveMount live;
+  private final LiveMount liveMount;
   private final SourceAndTargetProducts products;
   private final CertificateAuthorities authorities;
 
-  PkiRoles(LiveMount live, SourceAndTargetProducts products, CertificateAuthorities authorities) {
-    this.live = live;
+  PkiRoles(
+      LiveMount liveMount, SourceAndTargetProducts products, CertificateAuthorities authorities) {
+    this.liveMount = liveMount;
     this.products = products;
     this.authorities = authorities;
   }
 
-  ApiItem item(String name, JsonObject stored) {
-    JsonObject role = PkiComparer.roleOf(stored);
-    String reference = Json.text(role, ISSUER).orElse("");
+  ApiItem item(String name, JsonObject storedRole) {
+    JsonObject role = PkiComparer.toApiRole(storedRole);
+    String issuerRef = Json.text(role, ISSUER_FIELD).orElse("");
     return new ApiItem(
             "roles/" + name,
             target -> compare(target, role),
-            () -> authorities.whenMissing(reference))
-        .withOmissions(() -> products.lostOptions(ProductOptions.PKI_ROLE, stored))
-        .withOmissions(() -> authorities.issuerWarningsFor(reference));
+            () -> authorities.differenceIfMissing(issuerRef))
+        .withOmissions(() -> products.lostOptionNotes(ProductOptions.PKI_ROLE, storedRole))
+        .withOmissions(() -> authorities.issuerWarningsFor(issuerRef));
   }
 
   private LiveComparison compare(String target, JsonObject role)
       throws IOException, InterruptedException {
-    String reference = Json.text(role, ISSUER).orElse("");
-    Optional<String> liveReference = authorities.liveReference(reference);
-    JsonObject wanted = role.deepCopy();
-    if (wanted.has(ISSUER)) {
-      wanted.addProperty(ISSUER, liveReference.orElse(reference + " (missing)"));
+    String issuerRef = Json.text(role, ISSUER_FIELD).orElse("");
+    Optional<String> liveIssuerRef = authorities.toLiveIssuerRef(issuerRef);
+    JsonObject wantedRole = role.deepCopy();
+    if (wantedRole.has(ISSUER_FIELD)) {
+      wantedRole.addProperty(ISSUER_FIELD, liveIssuerRef.orElse(issuerRef + " (missing)"));
     }
     // Send all fields, because this endpoint resets any that the request leaves out.
     IoRunnable write =
         () -> {
-          if (liveReference.isEmpty()) {
-            throw new ExplainedException(CertificateAuthorities.CA_MISSING);
+          if (liveIssuerRef.isEmpty()) {
+            throw new ExplainedException(CertificateAuthorities.CA_MISSING_MESSAGE);
           }
-          live.write(target, wanted);
+          liveMount.write(target, wantedRole);
         };
-    Optional<JsonObject> current = live.read(target);
-    if (current.isEmpty()) {
-      return new LiveComparison(authorities.whenMissing(reference), write);
+    Optional<JsonObject> currentRole = liveMount.read(target);
+    if (currentRole.isEmpty()) {
+      return new LiveComparison(authorities.differenceIfMissing(issuerRef), write);
     }
-    if (liveReference.isEmpty() && authorities.whenMissing(reference).state() == State.FINAL) {
-      return LiveComparison.of(authorities.whenMissing(reference));
+    if (liveIssuerRef.isEmpty()
+        && authorities.differenceIfMissing(issuerRef).state() == State.FINAL) {
+      return LiveComparison.withoutWrite(authorities.differenceIfMissing(issuerRef));
     }
-    return new LiveComparison(PkiComparer.differenceOfRole(current.get(), wanted), write);
+    return new LiveComparison(PkiComparer.differenceOfRole(currentRole.get(), wantedRole), write);
   }
 }

@@ -36,94 +36,98 @@ import vaultsnapshot.recovery.write.api.SecretEdit;
 public final class PlannedLiveVersion implements PlannedRun<PlannedLiveVersion> {
 
   private final RecoveryRequest request;
-  private final LiveSecretReader secret;
-  private final WritePlan writes;
+  private final LiveSecretReader secretReader;
+  private final WritePlan writePlan;
 
   private PlannedLiveVersion(
       RecoveryRequest request,
-      LiveSecretReader secret,
+      LiveSecretReader secretReader,
       List<WriteStep> steps,
-      List<Skip> skipped,
-      int unchanged) {
+      List<Skip> skips,
+      int unchangedCount) {
     this.request = request;
-    this.secret = secret;
-    this.writes =
+    this.secretReader = secretReader;
+    this.writePlan =
         new WritePlan(
-            steps, PauseContent.NOTHING, skipped, List.of(), unchanged, request.api()::ping);
+            steps, PauseContent.NOTHING, skips, List.of(), unchangedCount, request.api()::ping);
   }
 
   /** Compares the request's live version with the secret's current value, and changes nothing. */
-  public static PlannedLiveVersion planFor(RecoveryRequest request, LiveSecretReader secret)
+  public static PlannedLiveVersion planFor(RecoveryRequest request, LiveSecretReader secretReader)
       throws IOException, InterruptedException {
-    SecretChoice.LiveVersion wanted = request.secretChoice().liveVersion().orElseThrow();
-    List<KvVersion> versions = secret.versions();
+    SecretChoice.LiveVersion wantedVersion = request.secretChoice().liveVersion().orElseThrow();
+    List<KvVersion> versions = secretReader.listVersions();
     if (versions.isEmpty()) {
-      return refusal(
+      return refusedPlan(
           request,
-          secret,
-          ItemProblem.LIVE_VERSION_MISSING.noteAbout(secret.path(), wanted.number()));
+          secretReader,
+          ItemProblem.LIVE_VERSION_MISSING.noteAbout(secretReader.path(), wantedVersion.number()));
     }
-    Optional<KvVersion> version = versions.stream().filter(wanted::matches).findFirst();
+    Optional<KvVersion> version = versions.stream().filter(wantedVersion::matches).findFirst();
     if (version.isPresent() && version.get().state() == KvVersion.State.DELETED) {
-      return refusal(request, secret, ItemProblem.LIVE_VERSION_DELETED.note(wanted.number()));
+      return refusedPlan(
+          request, secretReader, ItemProblem.LIVE_VERSION_DELETED.note(wantedVersion.number()));
     }
     Optional<JsonObject> value =
         version.filter(KvVersion::isReadable).isPresent()
-            ? secret.read(wanted.number())
+            ? secretReader.read(wantedVersion.number())
             : Optional.empty();
     if (value.isEmpty()) {
-      return refusal(request, secret, ItemProblem.LIVE_VERSION_MISSING.note(wanted.number()));
+      return refusedPlan(
+          request, secretReader, ItemProblem.LIVE_VERSION_MISSING.note(wantedVersion.number()));
     }
-    List<String> missing = request.secretChoice().missingFrom(value.get());
-    return missing.isEmpty()
-        ? compare(
+    List<String> missingFields = request.secretChoice().fieldsMissingFrom(value.get());
+    return missingFields.isEmpty()
+        ? planComparedVersion(
             request.withLiveVersion(version.orElseThrow()),
-            secret,
+            secretReader,
             version.orElseThrow(),
             value.get())
-        : refusal(request, secret, ItemProblem.FIELDS_NOT_IN_VERSION.noteWithValues(missing));
+        : refusedPlan(
+            request, secretReader, ItemProblem.FIELDS_NOT_IN_VERSION.noteWithValues(missingFields));
   }
 
-  private static PlannedLiveVersion refusal(
-      RecoveryRequest request, LiveSecretReader secret, Note reason) {
+  private static PlannedLiveVersion refusedPlan(
+      RecoveryRequest request, LiveSecretReader secretReader, Note reason) {
     return new PlannedLiveVersion(
         request,
-        secret,
+        secretReader,
         List.of(),
-        List.of(new Skip(secret.path(), Skip.Category.FAILED, reason)),
+        List.of(new Skip(secretReader.path(), Skip.Category.FAILED, reason)),
         0);
   }
 
-  private static PlannedLiveVersion compare(
-      RecoveryRequest request, LiveSecretReader secret, KvVersion version, JsonObject value)
+  private static PlannedLiveVersion planComparedVersion(
+      RecoveryRequest request, LiveSecretReader secretReader, KvVersion version, JsonObject value)
       throws IOException, InterruptedException {
-    LiveMount engine = secret.engine();
+    LiveMount engine = secretReader.engine();
     JsonObject config = engine.readConfig();
     // The value isn't read again, because the write can evict its version.
-    Task<LiveComparison> compare =
+    Task<LiveComparison> comparisonTask =
         () ->
-            new SecretEdit(secret, config, request.secretChoice().fields())
-                .fromVersion(version, value);
-    Difference difference = compare.run().difference();
-    Decision decision = Decision.of(difference, /* isNamed= */ true, request.overwrite());
+            new SecretEdit(secretReader, config, request.secretChoice().fields())
+                .compareWithVersion(version, value);
+    Difference difference = comparisonTask.run().difference();
+    Decision decision = Decision.of(difference, /* isNamed= */ true, request.allowsOverwrite());
     if (!decision.writes()) {
       return new PlannedLiveVersion(
           request,
-          secret,
+          secretReader,
           List.of(),
-          decision.skipsAt(secret.path()),
+          decision.skipsAt(secretReader.path()),
           decision.willMatchSnapshot() ? 1 : 0);
     }
-    ComparedItem item = new ComparedItem(difference, compare, /* isInNewEngine= */ false);
+    ComparedItem item = new ComparedItem(difference, comparisonTask, /* isInNewEngine= */ false);
     Probe probe =
         () -> {
           engine.requireUnchanged();
           KvVersionLimits.requireAsPlanned(engine, config);
           return item.read();
         };
-    PlannedChange change = difference.asChange(secret.path(), Optional.empty(), /* pause= */ false);
+    PlannedChange change =
+        difference.toPlannedChange(secretReader.path(), Optional.empty(), /* needsPause= */ false);
     WriteStep step = WriteStep.of(Phase.DATA, engine.api().namespace(), List.of(change), probe);
-    return new PlannedLiveVersion(request, secret, List.of(step), List.of(), 0);
+    return new PlannedLiveVersion(request, secretReader, List.of(step), List.of(), 0);
   }
 
   /** Returns the request, with the time of its version if that was found. */
@@ -133,28 +137,28 @@ public final class PlannedLiveVersion implements PlannedRun<PlannedLiveVersion> 
 
   @Override
   public WritePlan writePlan() {
-    return writes;
+    return writePlan;
   }
 
   @Override
   public Plan plan() {
-    return writes.plan();
+    return writePlan.plan();
   }
 
   @Override
   public ComparedPaths comparedPaths() {
-    return secret.path()::equals;
+    return secretReader.path()::equals;
   }
 
   @Override
-  public PlannedLiveVersion leavingOut(PathsLeftOut paths) {
-    return paths.contains(secret.path())
-        ? new PlannedLiveVersion(request, secret, List.of(), List.of(), 0)
+  public PlannedLiveVersion replanWithout(PathsLeftOut paths) {
+    return paths.contains(secretReader.path())
+        ? new PlannedLiveVersion(request, secretReader, List.of(), List.of(), 0)
         : this;
   }
 
   @Override
-  public Optional<PausePlan> pause() {
+  public Optional<PausePlan> planPauseOnce() {
     return Optional.empty();
   }
 
@@ -167,7 +171,7 @@ public final class PlannedLiveVersion implements PlannedRun<PlannedLiveVersion> 
   public void deleteClusterSnapshot() {}
 
   @Override
-  public RunResult conclude(RunResult ofWrites) {
-    return ofWrites;
+  public RunResult conclude(RunResult writeResult) {
+    return writeResult;
   }
 }

@@ -24,16 +24,16 @@ public final class RetainedVersionFinder {
   public static Optional<RetainedVersion> find(RecoveryRequest request, Instant time)
       throws IOException, InterruptedException {
     List<WantedPath> paths = request.selection().paths();
-    WantedPath wanted = paths.getFirst();
+    WantedPath wantedPath = paths.getFirst();
     if (request.allows(RecoveryRequest.RecoverOption.WHOLE)
-        || request.overwrite()
+        || request.allowsOverwrite()
         || paths.size() > 1
-        || !request.selection().excluded().isEmpty()
-        || wanted.isPrefix()
-        || wanted.hasOtherTarget()) {
+        || !request.selection().exclusions().isEmpty()
+        || wantedPath.isPrefix()
+        || wantedPath.hasOtherTarget()) {
       return Optional.empty();
     }
-    String path = request.displayPath(wanted.path());
+    String path = request.displayPath(wantedPath.path());
     Optional<LiveMount> engine = LiveMount.find(request.api(), path);
     if (engine.isEmpty() || !engine.get().isVersioned() || !path.startsWith(engine.get().path())) {
       return Optional.empty();

@@ -42,7 +42,7 @@ record StoredIssuer(
    * The known fields of an issuer's storage record: first those that are recovered, and then those
    * that the server computes. Any other field is reported as unsupported.
    */
-  private static final Set<String> KNOWN =
+  private static final Set<String> KNOWN_FIELDS =
       Set.of(
           "name",
           "certificate",
@@ -61,22 +61,22 @@ record StoredIssuer(
           "last_modified",
           "version");
 
-  private static final List<String> URLS =
+  private static final List<String> URL_FIELDS =
       List.of(
           "issuing_certificates",
           "crl_distribution_points",
           "delta_crl_distribution_points",
           "ocsp_servers");
-  private static final Map<Integer, String> USAGES =
+  private static final Map<Integer, String> USAGE_NAMES =
       Map.of(1, "read-only", 2, "issuing-certificates", 4, "crl-signing", 8, "ocsp-signing");
-  private static final Map<Long, String> NOT_AFTER =
+  private static final Map<Long, String> NOT_AFTER_BEHAVIORS =
       Map.of(0L, "err", 1L, "truncate", 2L, "permit", 3L, "always_enforce_err");
 
   /**
    * Signature algorithm names by stored number. 0 lets the server choose, and Ed25519 keys have
    * only one algorithm, so neither is listed.
    */
-  private static final Map<Long, String> SIGNATURES =
+  private static final Map<Long, String> SIGNATURE_ALGORITHMS =
       Map.of(
           4L,
           "SHA256WithRSA",
@@ -116,11 +116,11 @@ record StoredIssuer(
             "issuer_name", name,
             "usage", usage.map(StoredIssuer::describeUsage),
             "leaf_not_after_behavior", notAfterBehavior(forOpenBao),
-            "revocation_signature_algorithm", signature.map(SIGNATURES::get),
+            "revocation_signature_algorithm", signature.map(SIGNATURE_ALGORITHMS::get),
             "enable_aia_url_templating", Json.flag(urls, "enable_templating"));
-    URLS.stream()
-        .filter(list -> urls.get(list) instanceof JsonArray)
-        .forEach(list -> settings.add(list, urls.get(list)));
+    URL_FIELDS.stream()
+        .filter(urlField -> urls.get(urlField) instanceof JsonArray)
+        .forEach(urlField -> settings.add(urlField, urls.get(urlField)));
     return settings;
   }
 
@@ -128,7 +128,7 @@ record StoredIssuer(
   JsonItem asJsonItem(JsonObject entry, boolean forOpenBao) {
     JsonObject settings = settings(entry, forOpenBao);
     FieldRules rules =
-        FieldRules.ofApi()
+        FieldRules.forApiFormat()
             .ignore("issuer_id key_id certificate ca_chain manual_chain")
             .ignore("revoked revocation_time revocation_time_rfc3339");
     // Don't compare the settings that the request leaves out, because the server chooses their
@@ -145,21 +145,24 @@ record StoredIssuer(
    * Returns the notes about the issuer's stored fields and values that are lost, because {@link
    * #settings} can't express them.
    */
-  List<Note> omissions(JsonObject entry, boolean forOpenBao) {
-    List<String> lost = new ArrayList<>(StoredFields.otherThan(KNOWN, entry));
-    Set<String> knownUrls = new HashSet<>(URLS);
-    knownUrls.add("enable_templating");
-    lost.addAll(StoredFields.otherThan(knownUrls, Json.objectOrEmpty(entry, "aia_uris")));
+  List<Note> omissionNotes(JsonObject entry, boolean forOpenBao) {
+    List<String> lostFields = new ArrayList<>(StoredFields.findUnknownFields(KNOWN_FIELDS, entry));
+    Set<String> knownUrlFields = new HashSet<>(URL_FIELDS);
+    knownUrlFields.add("enable_templating");
+    lostFields.addAll(
+        StoredFields.findUnknownFields(knownUrlFields, Json.objectOrEmpty(entry, "aia_uris")));
 
     if (signature
-        .filter(number -> number != 0 && number != ED25519 && !SIGNATURES.containsKey(number))
+        .filter(
+            number -> number != 0 && number != ED25519 && !SIGNATURE_ALGORITHMS.containsKey(number))
         .isPresent()) {
-      lost.add("revocation_signature_algorithm");
+      lostFields.add("revocation_signature_algorithm");
     }
-    if (usage.orElse(0L) >= 2L * Collections.max(USAGES.keySet())) {
-      lost.add("usage");
+    if (usage.orElse(0L) >= 2L * Collections.max(USAGE_NAMES.keySet())) {
+      lostFields.add("usage");
     }
-    List<Note> notes = new ArrayList<>(IntendedOmission.UNSUPPORTED_FIELDS.noteIfAny(lost));
+    List<Note> notes =
+        new ArrayList<>(IntendedOmission.UNSUPPORTED_FIELDS.noteListIfAny(lostFields));
     if (notAfter.isPresent() && notAfterBehavior(forOpenBao).isEmpty()) {
       notes.add(IntendedOmission.UNSUPPORTED_RESTRICTION.note("leaf_not_after_behavior"));
     }
@@ -168,7 +171,7 @@ record StoredIssuer(
 
   private Optional<String> notAfterBehavior(boolean forOpenBao) {
     return notAfter
-        .map(NOT_AFTER::get)
+        .map(NOT_AFTER_BEHAVIORS::get)
         .filter(behavior -> !forOpenBao || !behavior.equals("always_enforce_err"));
   }
 
@@ -177,8 +180,8 @@ record StoredIssuer(
    * lists them. {@code read-only} is always included.
    */
   private static String describeUsage(long usage) {
-    return USAGES.entrySet().stream()
-        .filter(one -> ((usage | 1) & one.getKey()) != 0)
+    return USAGE_NAMES.entrySet().stream()
+        .filter(usageFlag -> ((usage | 1) & usageFlag.getKey()) != 0)
         .map(Map.Entry::getValue)
         .sorted()
         .collect(Collectors.joining(","));

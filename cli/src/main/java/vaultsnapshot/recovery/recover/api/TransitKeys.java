@@ -33,17 +33,17 @@ final class TransitKeys implements ApiItems {
   @Override
   public void read(Receiver<ApiItem> receiver) throws IOException, InterruptedException {
     new TransitBackups(source.namespace(), source.mount.entry())
-        .readFor(
-            products.toOpenBao(),
+        .forEachBackup(
+            products.isTargetOpenBao(),
             (key, backup) -> {
               if (source.recordAndTestWanted("keys/" + key)) {
                 receiver.accept(
                     new ApiItem(
                             "keys/" + key,
                             target -> compare(target, backup.read()),
-                            () -> TransitComparer.MISSING)
+                            () -> TransitComparer.MISSING_KEY)
                         .withOmissions(() ->
-                            products.lostOptions(
+                            products.lostOptionNotes(
                                 ProductOptions.TRANSIT, TransitComparer.policyOf(backup.read()))));
               }
             });
@@ -51,17 +51,18 @@ final class TransitKeys implements ApiItems {
 
   private LiveComparison compare(String target, JsonObject backup)
       throws IOException, InterruptedException {
-    LiveComparison key = TransitComparer.compare(source.live, target, backup);
+    LiveComparison key = TransitComparer.compare(source.liveMount, target, backup);
     if (key.difference().remarks().contains(ItemProblem.DIFFERENT_KEY.note())
-        && !source.live.uuid().equals(source.mount.uuid())) {
+        && !source.liveMount.uuid().equals(source.mount.uuid())) {
       key =
-          LiveComparison.of(
+          LiveComparison.withoutWrite(
               Difference.notWrittenBecause(
                   ItemProblem.DIFFERENT_KEY.note(ItemProblem.IN_OTHER_MOUNT)));
     }
-    Set<String> needed = Dependencies.ofKey(source.mount, TransitComparer.policyOf(backup));
+    Set<String> dependencies =
+        Dependencies.externalKeyPathsOf(source.mount, TransitComparer.policyOf(backup));
     return new LiveComparison(
-        key.difference(), ReferenceChange.NONE.withDependencies(needed), key.write());
+        key.difference(), ReferenceChange.NONE.withDependencies(dependencies), key.write());
   }
 
   @Override

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.Mark;
 import vaultsnapshot.recovery.compare.Difference.State;
-import vaultsnapshot.recovery.compare.Ids;
+import vaultsnapshot.recovery.compare.IdScanner;
 import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.merge.UnrevertedChange;
 import vaultsnapshot.recovery.merge.WantedWrite;
@@ -40,13 +40,13 @@ import vaultsnapshot.recovery.write.IdentityRecords;
 final class IdentityDecisions {
 
   private final RecoveryRequest request;
-  private final FullPath mount;
+  private final FullPath mountPath;
   private final IdentityDifferences differences;
   private final PlanDraft draft;
   private final Outcome outcome;
-  private final Outcome withOverwrite;
+  private final Outcome overwriteOutcome;
 
-  /** The writes of {@code withOverwrite}, by the ID of the entity or group that they recover. */
+  /** The writes of {@code overwriteOutcome}, by the ID of the entity or group that they recover. */
   private final Map<String, List<WantedWrite.EntityOrGroup>> overwriteWrites;
 
   private final Map<String, List<UnrevertedChange>> unrevertedById;
@@ -67,25 +67,25 @@ final class IdentityDecisions {
    * Prepares the decisions for one namespace.
    *
    * @param outcome the merge whose writes this run applies
-   * @param withOverwrite a second merge, which shows what only {@code --overwrite} would write.
+   * @param overwriteOutcome a second merge, which shows what only {@code --overwrite} would write.
    *     With that option, it is the same as the first merge
    */
   IdentityDecisions(
       RecoveryRequest request,
-      FullPath mount,
+      FullPath mountPath,
       IdentityDifferences differences,
       PlanDraft draft,
       Outcome outcome,
-      Outcome withOverwrite) {
+      Outcome overwriteOutcome) {
     this.request = request;
-    this.mount = mount;
+    this.mountPath = mountPath;
     this.differences = differences;
     this.draft = draft;
     this.outcome = outcome;
-    this.withOverwrite = withOverwrite;
-    this.overwriteWrites = withOverwrite.merged().writesByOriginal();
+    this.overwriteOutcome = overwriteOutcome;
+    this.overwriteWrites = overwriteOutcome.merged().writesByOriginal();
     this.unrevertedById =
-        outcome.merged().mergeResult().unreverted().stream()
+        outcome.merged().mergeResult().unrevertedChanges().stream()
             .collect(Collectors.groupingBy(change -> change.item().id()));
     this.cyclicSubgroups = findCyclicSubgroups();
   }
@@ -94,28 +94,31 @@ final class IdentityDecisions {
    * Adds a decision for each requested entity and group to the draft. Returns the IDs of the
    * entities and groups that each decision covers, by the decision's key in the draft.
    *
-   * @param wanted the requested entities and groups from the snapshot, by their paths including the
-   *     namespace. A local alias's path maps to the alias's entity
+   * @param requestedByPath the requested entities and groups from the snapshot, by their paths
+   *     including the namespace. A local alias's path maps to the alias's entity
    */
-  Map<String, Set<String>> decide(Map<String, Identity> wanted) {
+  Map<String, Set<String>> decide(Map<String, Identity> requestedByPath) {
     Map<String, Set<String>> idsByEntry = new TreeMap<>();
     // A write is listed once, even if the user requests two local aliases of the same entity.
-    Map<String, List<WantedWrite.EntityOrGroup>> unlisted = outcome.merged().writesByOriginal();
-    wanted.forEach((path, original) -> {
-      String id = outcome.merged().idOf(original);
-      List<WantedWrite.EntityOrGroup> writes = unlisted.getOrDefault(id, List.of());
+    Map<String, List<WantedWrite.EntityOrGroup>> unlistedWrites =
+        outcome.merged().writesByOriginal();
+    requestedByPath.forEach((path, original) -> {
+      String id = outcome.merged().idAfterMerge(original);
+      List<WantedWrite.EntityOrGroup> writes = unlistedWrites.getOrDefault(id, List.of());
       Verdict verdict = verdictOn(path, original, writes);
-      addRequested(path, original, writes, verdict);
+      addRequestedDecision(path, original, writes, verdict);
       idsByEntry.put(path, idsOf(id, writes));
       if (verdict == Verdict.WRITTEN) {
-        unlisted.remove(id);
+        unlistedWrites.remove(id);
       }
     });
 
     // Without --overwrite, the remaining entries only report what that option would remove.
-    Collection<List<WantedWrite.EntityOrGroup>> unrequested =
-        request.overwrite() ? unlisted.values() : overwriteWritesExcept(wanted.values());
-    idsByEntry.putAll(addUnrequested(unrequested, wanted.keySet()));
+    Collection<List<WantedWrite.EntityOrGroup>> unrequestedWrites =
+        request.allowsOverwrite()
+            ? unlistedWrites.values()
+            : overwriteWritesExcept(requestedByPath.values());
+    idsByEntry.putAll(addUnrequestedDecisions(unrequestedWrites, requestedByPath.keySet()));
     return idsByEntry;
   }
 
@@ -126,22 +129,22 @@ final class IdentityDecisions {
     boolean isCreated = !exists && !writes.isEmpty();
 
     // A conflict that only --overwrite would run into doesn't stop the creation of a missing item.
-    if (withOverwrite.blocked().containsKey(original.id()) && !isCreated) {
+    if (overwriteOutcome.conflictsById().containsKey(original.id()) && !isCreated) {
       return Verdict.BLOCKED;
     }
     // Without --overwrite, an existing group is only written to regain a recovered member, which
     // that member's entry shows.
-    boolean isUpdated = !writes.isEmpty() && (request.overwrite() || isLocalAlias);
+    boolean isUpdated = !writes.isEmpty() && (request.allowsOverwrite() || isLocalAlias);
     if (isCreated || isUpdated) {
       return Verdict.WRITTEN;
     }
-    if (isLocalAlias && withOverwrite.merged().resultOf(original).isEmpty()) {
+    if (isLocalAlias && overwriteOutcome.merged().identityAfterMerge(original).isEmpty()) {
       return Verdict.ENTITY_MISSING;
     }
     return Verdict.UNCHANGED;
   }
 
-  private void addRequested(
+  private void addRequestedDecision(
       String path, Identity original, List<WantedWrite.EntityOrGroup> writes, Verdict verdict) {
     boolean isNamed = request.selection().hasExactPath(path);
     Difference difference =
@@ -152,37 +155,40 @@ final class IdentityDecisions {
           case UNCHANGED -> describeWhatOverwriteWouldDo(original);
         };
 
-    difference = withLostIds(difference, original);
-    difference = withUnrevertedChanges(difference, original);
-    difference = withCyclicSubgroups(difference, findCurrent(original).orElse(original));
-    draft.add(path, Decision.of(difference, isNamed, request.overwrite()), referencesOf(writes));
+    difference = withLostIdNotes(difference, original);
+    difference = withUnrevertedChangeNotes(difference, original);
+    difference = withCyclicSubgroupNote(difference, findCurrent(original).orElse(original));
+    draft.add(
+        path, Decision.of(difference, isNamed, request.allowsOverwrite()), referencesOf(writes));
   }
 
   /** Finds the running cluster's counterpart of an entity or group, which can have another ID. */
   private Optional<Identity> findCurrent(Identity original) {
-    return outcome.before().get(outcome.merged().idOf(original));
+    return outcome.identitiesBefore().get(outcome.merged().idAfterMerge(original));
   }
 
   private Difference describeWrites(Identity original, List<WantedWrite.EntityOrGroup> writes) {
-    boolean replaces =
-        request.overwrite()
+    boolean replacesCurrent =
+        request.allowsOverwrite()
             && (findCurrent(original).isPresent() || outcome.replacesNamesakeOf(original));
-    State state = replaces ? State.LOSES_VALUE : State.MISSING;
-    return new IdentityWriteDescriber(mount, differences, outcome)
+    State state = replacesCurrent ? State.LOSES_VALUE : State.MISSING;
+    return new IdentityWriteDescriber(mountPath, differences, outcome)
         .describe(original, writes, state);
   }
 
   private Difference describeWhatOverwriteWouldDo(Identity original) {
     List<WantedWrite.EntityOrGroup> writes =
-        overwriteWrites.getOrDefault(withOverwrite.merged().idOf(original), List.of());
-    return new IdentityWriteDescriber(mount, differences, withOverwrite)
+        overwriteWrites.getOrDefault(overwriteOutcome.merged().idAfterMerge(original), List.of());
+    return new IdentityWriteDescriber(mountPath, differences, overwriteOutcome)
         .describe(original, writes, State.LOSES_VALUE);
   }
 
   private Collection<List<WantedWrite.EntityOrGroup>> overwriteWritesExcept(
-      Collection<Identity> requested) {
-    Map<String, List<WantedWrite.EntityOrGroup>> writes = withOverwrite.merged().writesByOriginal();
-    requested.forEach(original -> writes.remove(withOverwrite.merged().idOf(original)));
+      Collection<Identity> requestedIdentities) {
+    Map<String, List<WantedWrite.EntityOrGroup>> writes =
+        overwriteOutcome.merged().writesByOriginal();
+    requestedIdentities.forEach(
+        original -> writes.remove(overwriteOutcome.merged().idAfterMerge(original)));
     return writes.values();
   }
 
@@ -193,17 +199,19 @@ final class IdentityDecisions {
    *
    * @return the IDs that each new decision covers, by its key in the draft
    */
-  private Map<String, Set<String>> addUnrequested(
+  private Map<String, Set<String>> addUnrequestedDecisions(
       Collection<List<WantedWrite.EntityOrGroup>> writesByIdentity, Set<String> requestedPaths) {
     Map<String, Set<String>> idsByEntry = new HashMap<>();
     for (List<WantedWrite.EntityOrGroup> writes : writesByIdentity) {
       WantedWrite.EntityOrGroup write = writes.getFirst();
-      if (differences.changesOf(write).stream().anyMatch(field -> !field.removed().isEmpty())) {
+      if (differences.fieldChangesOf(write).stream()
+          .anyMatch(field -> !field.removed().isEmpty())) {
         String path = write.item().path().text();
         String key = requestedPaths.contains(path) ? path + PlanDraft.SHARED_PATH_SUFFIX : path;
         Difference difference =
-            differences.of(write).withWrittenPaths(List.of(write.currentPath()));
-        Decision decision = Decision.of(difference, /* isNamed= */ false, request.overwrite());
+            differences.describe(write).withWrittenPaths(List.of(write.currentPath()));
+        Decision decision =
+            Decision.of(difference, /* isNamed= */ false, request.allowsOverwrite());
         draft.add(key, decision, referencesOf(writes));
         idsByEntry.put(key, idsOf(write.item().id(), writes));
       }
@@ -221,10 +229,10 @@ final class IdentityDecisions {
    * merge reports a cycle under the subgroup, which has no entry unless it was requested too.
    */
   private Map<FullPath, Set<FullPath>> findCyclicSubgroups() {
-    return Stream.of(outcome, withOverwrite)
-        .flatMap(each -> each.merged().mergeResult().unreverted().stream())
+    return Stream.of(outcome, overwriteOutcome)
+        .flatMap(each -> each.merged().mergeResult().unrevertedChanges().stream())
         .filter(unrevertedChange -> unrevertedChange.reason() == MergeSkipReason.CYCLE)
-        .filter(cycle -> !withOverwrite.blocked().containsKey(cycle.item().id()))
+        .filter(cycle -> !overwriteOutcome.conflictsById().containsKey(cycle.item().id()))
         .collect(
             Collectors.groupingBy(
                 cycle -> cycle.asNote().path(0),
@@ -236,91 +244,98 @@ final class IdentityDecisions {
    * Adds notes about the entity's or group's ID, alias IDs and MFA secrets, if this run doesn't
    * recover them. Only a pause can, because the API can't write them.
    */
-  private Difference withLostIds(Difference difference, Identity original) {
-    if (withOverwrite.merged().recreatedIds().containsKey(original.id())) {
-      return withIdOfRecreated(difference);
+  private Difference withLostIdNotes(Difference difference, Identity original) {
+    if (overwriteOutcome.merged().recreatedIdByOriginalId().containsKey(original.id())) {
+      return withRecreatedIdNote(difference);
     }
-    List<Note> lost = new ArrayList<>();
+    List<Note> omissions = new ArrayList<>();
     if (leavesOutMfaSecrets(original)) {
-      lost.add(IntendedOmission.MFA_SECRETS.note());
+      omissions.add(IntendedOmission.MFA_SECRETS.note());
     }
     if (leavesOutAliasIds(original)) {
-      lost.add(IntendedOmission.ALIAS_IDS.note());
+      omissions.add(IntendedOmission.ALIAS_IDS.note());
     }
-    return difference.withOmissions(lost);
+    return difference.withOmissions(omissions);
   }
 
   /** Notes that an identity with the same name but another ID stands in for the original. */
-  private Difference withIdOfRecreated(Difference difference) {
-    Difference recreated = difference.asRecreated();
+  private Difference withRecreatedIdNote(Difference difference) {
+    Difference recreatedDifference = difference.asRecreated();
     if (outcome.options().matchesByName()) {
-      return recreated.withOmissions(List.of(IntendedOmission.ID_IN_OTHER_CLUSTER.note()));
+      return recreatedDifference.withOmissions(
+          List.of(IntendedOmission.ID_IN_OTHER_CLUSTER.note()));
     }
-    Difference noted = recreated.withOmissions(List.of(IntendedOmission.ID_OF_COPY.note()));
-    return request.overwrite() ? noted.withMark(Mark.NEW_ID) : noted;
+    Difference differenceWithNote =
+        recreatedDifference.withOmissions(List.of(IntendedOmission.ID_OF_COPY.note()));
+    return request.allowsOverwrite()
+        ? differenceWithNote.withMark(Mark.NEW_ID)
+        : differenceWithNote;
   }
 
   private boolean leavesOutMfaSecrets(Identity original) {
     if (!outcome.options().keepsOriginalIds()) {
-      return !original.mfaMethods().isEmpty();
+      return !original.mfaMethodIds().isEmpty();
     }
     // With --overwrite, the merge itself reports the secrets that a pause leaves unchanged.
-    return !request.overwrite()
+    return !request.allowsOverwrite()
         && outcome
-            .before()
+            .identitiesBefore()
             .get(original.id())
             .filter(original::hasMfaSecretsMissingFrom)
             .isPresent();
   }
 
   private boolean leavesOutAliasIds(Identity original) {
-    Optional<Identity> current = outcome.before().get(original.id());
+    Optional<Identity> current = outcome.identitiesBefore().get(original.id());
     return !outcome.options().keepsOriginalIds()
         && current.isPresent()
-        && Identity.hasOtherAliasIds(original.toDetachedPart(), current.get().toDetachedPart());
+        && Identity.hasRecreatedAliases(
+            original.toPartWithoutStorageKey(), current.get().toPartWithoutStorageKey());
   }
 
   /**
    * Adds notes about the memberships and aliases that aren't recovered, and about the memberships
    * that go to a recreated entity or group instead of the deleted original.
    */
-  private Difference withUnrevertedChanges(Difference difference, Identity original) {
-    String id = outcome.merged().idOf(original);
-    List<Note> lost = new ArrayList<>();
+  private Difference withUnrevertedChangeNotes(Difference difference, Identity original) {
+    String id = outcome.merged().idAfterMerge(original);
+    List<Note> omissions = new ArrayList<>();
     List<Note> problems = new ArrayList<>();
-    List<Note> recreatedIds = new ArrayList<>();
+    List<Note> recreatedIdNotes = new ArrayList<>();
     for (UnrevertedChange change : unrevertedById.getOrDefault(id, List.of())) {
       switch (change.reason()) {
         case LINK_TO_NAMESAKE -> problems.add(change.asNote());
         case LINKED_TO_COPY ->
-            recreatedIds.add(
+            recreatedIdNotes.add(
                 outcome.options().matchesByName()
                     ? SideEffect.MATCHED_BY_NAME.noteAbout(change.asNote().paths())
                     : change.asNote());
-        default -> lost.add(change.asNote());
+        default -> omissions.add(change.asNote());
       }
     }
     return difference
-        .withRemarks(State.LOSES_VALUE, recreatedIds)
-        .withOmissions(lost)
+        .withRemarks(State.LOSES_VALUE, recreatedIdNotes)
+        .withOmissions(omissions)
         .withProblems(problems);
   }
 
-  private Difference withCyclicSubgroups(Difference difference, Identity group) {
-    Set<FullPath> cyclic = cyclicSubgroups.get(mount.resolve(group.path()));
-    return cyclic == null
+  private Difference withCyclicSubgroupNote(Difference difference, Identity group) {
+    Set<FullPath> subgroupPaths = cyclicSubgroups.get(mountPath.resolve(group.path()));
+    return subgroupPaths == null
         ? difference
-        : difference.withOmissions(List.of(IntendedOmission.CYCLIC_SUBGROUPS.noteAbout(cyclic)));
+        : difference.withOmissions(
+            List.of(IntendedOmission.CYCLIC_SUBGROUPS.noteAbout(subgroupPaths)));
   }
 
   private Difference describeConflict(Identity original, boolean isNamed) {
-    UnrevertedChange conflict = Objects.requireNonNull(withOverwrite.blocked().get(original.id()));
+    UnrevertedChange conflict =
+        Objects.requireNonNull(overwriteOutcome.conflictsById().get(original.id()));
     boolean exists = findCurrent(original).isPresent();
     // Without --overwrite, selecting a path prefix only recovers missing items. So if the entity or
     // group still exists or was recreated, report the conflict as a difference, not as a failure.
     boolean isRecreated = conflict.reason() == MergeSkipReason.CREATED_AGAIN;
-    boolean mayStay = !isNamed && !request.overwrite() && (exists || isRecreated);
-    State state = mayStay ? State.LOSES_VALUE : State.FINAL;
+    boolean isOnlyDifference = !isNamed && !request.allowsOverwrite() && (exists || isRecreated);
+    State state = isOnlyDifference ? State.LOSES_VALUE : State.FINAL;
     ItemProblem problem =
         switch (conflict.reason()) {
           case CREATED_AGAIN -> ItemProblem.IDENTITY_RECREATED;
@@ -330,12 +345,12 @@ final class IdentityDecisions {
         };
     Difference difference =
         Difference.of(state, List.of(problem.noteAbout(conflict.asNote().paths())));
-    return isRecreated && request.overwrite() ? difference.withMark(Mark.NEW_ID) : difference;
+    return isRecreated && request.allowsOverwrite() ? difference.withMark(Mark.NEW_ID) : difference;
   }
 
   private ReferenceChange referencesOf(List<WantedWrite.EntityOrGroup> writes) {
     return outcome.options().keepsOriginalIds()
-        ? IdentityRecords.referencesOf(writes)
+        ? IdentityRecords.referenceChangeOf(writes)
         : referencesOfAliases(writes);
   }
 
@@ -344,14 +359,20 @@ final class IdentityDecisions {
    * API neither bring back nor remove IDs, so only an alias can have a broken reference.
    */
   private static ReferenceChange referencesOfAliases(List<WantedWrite.EntityOrGroup> writes) {
-    Set<String> now = new HashSet<>();
-    Set<String> afterwards = new HashSet<>();
+    Set<String> currentReferences = new HashSet<>();
+    Set<String> wantedReferences = new HashSet<>();
     for (WantedWrite.EntityOrGroup write : writes) {
-      write.current().ifPresent(each -> now.addAll(Ids.referencedBy(each.fields().get("aliases"))));
+      write
+          .current()
+          .ifPresent(each ->
+              currentReferences.addAll(
+                  IdScanner.referencedBy(each.comparedFields().get("aliases"))));
       write
           .wanted()
-          .ifPresent(each -> afterwards.addAll(Ids.referencedBy(each.fields().get("aliases"))));
+          .ifPresent(each ->
+              wantedReferences.addAll(
+                  IdScanner.referencedBy(each.comparedFields().get("aliases"))));
     }
-    return ReferenceChange.between(now, afterwards);
+    return ReferenceChange.between(currentReferences, wantedReferences);
   }
 }

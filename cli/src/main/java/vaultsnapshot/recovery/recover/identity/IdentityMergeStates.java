@@ -24,45 +24,49 @@ import vaultsnapshot.recovery.write.api.LiveMounts;
 final class IdentityMergeStates {
   private final SnapshotMounts older;
   private final MountState identityMount;
-  private final IdentityStore old;
+  private final IdentityStore oldIdentities;
 
   /** The namespace's auth methods in the snapshot, by UUID. */
-  private final Map<String, MountState> oldMethods = new HashMap<>();
+  private final Map<String, MountState> oldAuthMethods = new HashMap<>();
 
-  /** The subset of {@link #oldMethods} that the running cluster has, or gets back in this run. */
-  private final Map<String, MountState> currentMethods = new HashMap<>();
+  /**
+   * The subset of {@link #oldAuthMethods} that the running cluster has, or gets back in this run.
+   */
+  private final Map<String, MountState> currentAuthMethods = new HashMap<>();
 
   IdentityMergeStates(
       SnapshotMounts older,
       MountState identityMount,
-      IdentityStore old,
-      LiveMounts live,
+      IdentityStore oldIdentities,
+      LiveMounts liveMounts,
       Set<String> recoveredMountUuids)
       throws IOException, InterruptedException {
     this.older = older;
     this.identityMount = identityMount;
-    this.old = old;
+    this.oldIdentities = oldIdentities;
 
     String namespace = identityMount.mount().namespace();
     for (NamespacedMount method : older.all()) {
       if (method.entry().isAuthMethod() && method.namespace().equals(namespace)) {
         MountState state =
             new MountState(method, older.storagePrefixOf(method), /* isNewAndEmpty= */ false);
-        oldMethods.put(method.uuid(), state);
-        if (recoveredMountUuids.contains(method.uuid()) || live.mayHave(method)) {
-          currentMethods.put(method.uuid(), state);
+        oldAuthMethods.put(method.uuid(), state);
+        if (recoveredMountUuids.contains(method.uuid()) || liveMounts.mayHaveAuthMethod(method)) {
+          currentAuthMethods.put(method.uuid(), state);
         }
       }
     }
   }
 
   /** Returns states in which everything that differs from the snapshot is part of the incident. */
-  ThreeStates endingWith(IdentityStore current, IdentityMergeOptions options) {
-    UnaryOperator<Identity> writableParts =
-        options.keepsOriginalIds() ? UnaryOperator.identity() : Identity::forApi;
-    ClusterState now = stateOf(currentMethods, current.map(writableParts));
-    ClusterState beforeIncident = stateOf(oldMethods, old.map(writableParts));
-    return new ThreeStates(beforeIncident, now, now);
+  ThreeStates toThreeStates(IdentityStore currentIdentities, IdentityMergeOptions options) {
+    UnaryOperator<Identity> keepWritableParts =
+        options.keepsOriginalIds() ? UnaryOperator.identity() : Identity::withOnlyApiWritableFields;
+    ClusterState currentState =
+        stateOf(currentAuthMethods, currentIdentities.map(keepWritableParts));
+    ClusterState stateBeforeIncident =
+        stateOf(oldAuthMethods, oldIdentities.map(keepWritableParts));
+    return new ThreeStates(stateBeforeIncident, currentState, currentState);
   }
 
   private ClusterState stateOf(Map<String, MountState> methods, IdentityStore identities) {

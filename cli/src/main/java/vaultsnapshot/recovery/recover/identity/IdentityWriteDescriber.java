@@ -16,7 +16,8 @@ import vaultsnapshot.recovery.write.IdentityDifferences;
 import vaultsnapshot.recovery.write.IdentityRecords;
 
 /** Describes what one merge changes in the running cluster to recover an entity or group. */
-record IdentityWriteDescriber(FullPath mount, IdentityDifferences differences, Outcome merge) {
+record IdentityWriteDescriber(
+    FullPath mountPath, IdentityDifferences differences, Outcome outcome) {
   /**
    * Returns the difference for the plan entry of an entity or group.
    *
@@ -26,7 +27,7 @@ record IdentityWriteDescriber(FullPath mount, IdentityDifferences differences, O
    * @param state the state of the result, unless nothing changes
    */
   Difference describe(Identity original, List<WantedWrite.EntityOrGroup> writes, State state) {
-    boolean keepsIds = merge.options().keepsOriginalIds();
+    boolean keepsIds = outcome.options().keepsOriginalIds();
     Difference difference = Difference.SAME;
     for (WantedWrite.EntityOrGroup write : writes) {
       difference =
@@ -36,16 +37,17 @@ record IdentityWriteDescriber(FullPath mount, IdentityDifferences differences, O
     }
 
     List<Identity> gainedGroups = groupsGainedBy(original);
-    SideEffect gain = original.isEntity() ? SideEffect.JOINS_GROUPS : SideEffect.REGAINS_SUBGROUPS;
+    SideEffect gainEffect =
+        original.isEntity() ? SideEffect.JOINS_GROUPS : SideEffect.REGAINS_SUBGROUPS;
     List<Note> gainNotes =
-        gain.noteIfAny(gainedGroups.stream().map(Identity::name).sorted().toList());
+        gainEffect.noteListIfAny(gainedGroups.stream().map(Identity::name).sorted().toList());
     difference =
         difference
             .withRemarks(state, gainNotes)
             .withLiveValuesHashed(gainNotes)
             .withWrittenPaths(writtenPaths(writes, gainedGroups));
 
-    if (merge.replacesNamesakeOf(original)) {
+    if (outcome.replacesNamesakeOf(original)) {
       return difference.asRecreated();
     }
     boolean getsNewId = !keepsIds && writes.stream().anyMatch(IdentityRecords::needsPause);
@@ -58,13 +60,14 @@ record IdentityWriteDescriber(FullPath mount, IdentityDifferences differences, O
     if (write.current().isEmpty()) {
       difference = difference.withRemarks(state, List.of(SideEffect.ORIGINAL_ID.note()));
     }
-    Difference part = differences.of(write);
+    Difference writeDifference = differences.describe(write);
     return difference
-        .withFields(state, part.fields())
-        .withRemarks(state, part.remarks())
-        .withRemarks(state, differences.ofAliasMembers(write))
-        .withDiffFromReplacedItem(differences.ofReplacement(write, merge.merged().afterwards()))
-        .withLiveValuesHashed(part.liveValuesHash());
+        .withFields(state, writeDifference.fieldDiffs())
+        .withRemarks(state, writeDifference.remarks())
+        .withRemarks(state, differences.aliasMemberNotes(write))
+        .withDiffFromReplacedItem(
+            differences.compareWithReplaced(write, outcome.merged().identitiesAfterMerge()))
+        .withLiveValuesHashed(writeDifference.liveValuesHash());
   }
 
   /** Adds a write through the API, where an identity in the way only loses its alias and links. */
@@ -73,35 +76,42 @@ record IdentityWriteDescriber(FullPath mount, IdentityDifferences differences, O
     if (write.current().isEmpty()) {
       difference = difference.withRemarks(state, List.of(SideEffect.NEW_ID.note()));
     }
-    Difference part = differences.of(write);
+    Difference writeDifference = differences.describe(write);
     boolean isRemoval = write.wanted().isEmpty();
     List<Note> remarks =
         isRemoval
             ? List.of(SideEffect.TAKES_ALIAS.note(write.current().orElseThrow().name()))
-            : part.remarks();
+            : writeDifference.remarks();
     return difference
-        .withFields(state, part.fields())
+        .withFields(state, writeDifference.fieldDiffs())
         .withRemarks(state, remarks)
-        .withLiveValuesHashed(part.liveValuesHash());
+        .withLiveValuesHashed(writeDifference.liveValuesHash());
   }
 
   /** Returns the groups that an entity joins, or the subgroups that a group regains. */
   private List<Identity> groupsGainedBy(Identity original) {
-    return merge
+    return outcome
         .merged()
-        .resultOf(original)
-        .map(result -> merge.merged().afterwards().groupsGainedSince(merge.before(), result))
+        .identityAfterMerge(original)
+        .map(result ->
+            outcome
+                .merged()
+                .identitiesAfterMerge()
+                .groupsGainedSince(outcome.identitiesBefore(), result))
         .orElse(List.of());
   }
 
   /** Vault stores an entity's membership in the group, and a subgroup's in the subgroup. */
-  private List<FullPath> writtenPaths(List<WantedWrite.EntityOrGroup> own, List<Identity> groups) {
+  private List<FullPath> writtenPaths(
+      List<WantedWrite.EntityOrGroup> identityWrites, List<Identity> groups) {
     Stream<WantedWrite.EntityOrGroup> writes =
-        own.stream().sorted(Comparator.comparing(write -> write.wanted().isEmpty()));
+        identityWrites.stream().sorted(Comparator.comparing(write -> write.wanted().isEmpty()));
     return Stream.concat(
             writes.map(WantedWrite.EntityOrGroup::currentPath),
             groups.stream()
-                .map(group -> mount.resolve(merge.before().get(group.id()).orElse(group).path())))
+                .map(group ->
+                    mountPath.resolve(
+                        outcome.identitiesBefore().get(group.id()).orElse(group).path())))
         .toList();
   }
 }

@@ -25,15 +25,15 @@ import vaultsnapshot.vault.DataApi;
  *
  * @param idsByEntry the IDs of the entities and groups that each decision covers, by the decision's
  *     key in the draft
- * @param fresh a fresh snapshot of the running cluster; empty if the writes can't be made in a
- *     pause
+ * @param freshMounts a fresh snapshot of the running cluster; empty if the writes can't be made in
+ *     a pause
  */
 public record PlannedIdentities(
     NamespacedMount mount,
-    IdentityStore current,
+    IdentityStore currentIdentities,
     List<WantedWrite.EntityOrGroup> writes,
     Map<String, Set<String>> idsByEntry,
-    Optional<SnapshotMounts> fresh) {
+    Optional<SnapshotMounts> freshMounts) {
 
   public boolean needsPause() {
     return writes.stream().anyMatch(IdentityRecords::needsPause);
@@ -45,13 +45,14 @@ public record PlannedIdentities(
 
   /** Assigns the writes to the pause instead of the API, unless they can't be made in a pause. */
   public void assignToPause(PlanDraft draft, SnapshotMounts older) throws IOException {
-    if (fresh.isEmpty() || isAssignedToPause(draft)) {
+    if (freshMounts.isEmpty() || isAssignedToPause(draft)) {
       return;
     }
     // Entities and groups refer to each other, so all their storage records are attached to the
     // first plan entry that writes something.
-    IdentityRecords records = new IdentityRecords(older, fresh.get(), List.copyOf(writes), true);
-    PauseContent content = PauseContent.join(writes.stream().map(records::inPause).toList());
+    IdentityRecords records =
+        new IdentityRecords(older, freshMounts.get(), List.copyOf(writes), true);
+    PauseContent content = PauseContent.join(writes.stream().map(records::pauseContentOf).toList());
     for (String key : idsByEntry.keySet().stream().filter(draft::writes).toList()) {
       draft.assignToPause(key, content, true);
       content = PauseContent.NOTHING;
@@ -65,18 +66,18 @@ public record PlannedIdentities(
    */
   public List<WriteStep> steps(
       Map<String, PlannedChange> changes, OperatorAccess operator, DataApi api) {
-    Map<String, List<PlannedChange>> byId = new HashMap<>();
+    Map<String, List<PlannedChange>> changesById = new HashMap<>();
     idsByEntry.forEach((key, ids) -> {
       PlannedChange change = changes.get(key);
       if (change != null) {
-        ids.forEach(id -> byId.computeIfAbsent(id, _ -> new ArrayList<>()).add(change));
+        ids.forEach(id -> changesById.computeIfAbsent(id, _ -> new ArrayList<>()).add(change));
       }
     });
     return new IdentitySteps(
             mount,
-            current,
+            currentIdentities,
             writes,
-            byId,
+            changesById,
             path -> changes.containsKey(path.text()),
             operator,
             () -> api)

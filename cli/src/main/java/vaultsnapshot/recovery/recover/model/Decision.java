@@ -40,29 +40,29 @@ public record Decision(Action action, Difference difference) {
    *
    * @param isNamed whether the user selected the item by its own path, and not only by a prefix
    */
-  public static Decision of(Difference difference, boolean isNamed, boolean overwrite) {
-    if (difference.state() == Difference.State.LOSES_VALUE && isNamed && !overwrite) {
+  public static Decision of(Difference difference, boolean isNamed, boolean mayOverwrite) {
+    if (difference.state() == Difference.State.LOSES_VALUE && isNamed && !mayOverwrite) {
       Difference refusal =
           Difference.notWrittenBecause(ItemProblem.NEEDS_OVERWRITE.note())
-              .withFields(Difference.State.FINAL, difference.fields());
+              .withFields(Difference.State.FINAL, difference.fieldDiffs());
       return new Decision(
           Action.REFUSE,
           difference.marks().contains(Difference.Mark.CREATED_AGAIN)
               ? refusal.asRecreated()
               : refusal);
     }
-    boolean mayReplace = isNamed || overwrite;
+    boolean mayReplace = isNamed || mayOverwrite;
     Action action =
         switch (difference.state()) {
           case MISSING -> Action.ADD;
           case DIFFERENT, LOSES_VALUE -> mayReplace ? Action.REPLACE : Action.KEEP;
-          case SAME -> withoutWrite(difference, mayReplace);
+          case SAME -> actionForMatchingItem(difference, mayReplace);
           case FINAL -> Action.REFUSE;
         };
     return new Decision(action, difference);
   }
 
-  private static Action withoutWrite(Difference difference, boolean mayReplace) {
+  private static Action actionForMatchingItem(Difference difference, boolean mayReplace) {
     if (!mayReplace && !difference.problems().isEmpty()) {
       return Action.KEEP;
     }
@@ -90,12 +90,12 @@ public record Decision(Action action, Difference difference) {
    * snapshot after the run. The list can include entries without a reason, which the plan drops.
    */
   public List<Skip> skipsAt(FullPath path) {
-    Skip repair = new Skip(path, Skip.Category.NEEDS_REPAIR, difference.problems());
+    Skip repairSkip = new Skip(path, Skip.Category.NEEDS_REPAIR, difference.problems());
     return switch (action) {
-      case ADD, REPLACE -> difference.problems().isEmpty() ? List.of() : List.of(repair);
+      case ADD, REPLACE -> difference.problems().isEmpty() ? List.of() : List.of(repairSkip);
       case NONE, EXPIRES ->
           List.of(
-              repair,
+              repairSkip,
               new Skip(
                   path,
                   Skip.Category.OMITTED,
@@ -113,9 +113,10 @@ public record Decision(Action action, Difference difference) {
                       .filter(note ->
                           !note.is(SideEffect.KEEPS_VERSION) && !note.is(SideEffect.REVERTS_WRITES))
                       .toList(),
-                  difference.fields()));
+                  difference.fieldDiffs()));
       case REFUSE ->
-          List.of(new Skip(path, Skip.Category.FAILED, difference.remarks(), difference.fields()));
+          List.of(
+              new Skip(path, Skip.Category.FAILED, difference.remarks(), difference.fieldDiffs()));
     };
   }
 }

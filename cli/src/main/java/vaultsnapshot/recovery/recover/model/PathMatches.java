@@ -12,12 +12,12 @@ import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
  */
 public final class PathMatches {
   /** The requested paths that match something in the snapshot. */
-  private final Set<String> found = new HashSet<>();
+  private final Set<String> foundPaths = new HashSet<>();
 
   private final Set<String> usedExclusions = new HashSet<>();
 
   /** The requested paths that lack a trailing slash, although the snapshot has items below them. */
-  private final Set<String> lackingSlash = new HashSet<>();
+  private final Set<String> pathsLackingSlash = new HashSet<>();
 
   /**
    * Returns whether the user has selected an item of the snapshot. Also records which exclusions
@@ -27,12 +27,12 @@ public final class PathMatches {
    * turn out to be unusable, like a deleted secret. The caller must call {@code markFound} for it.
    */
   public boolean recordAndTestSelected(Selection selection, String item) {
-    selection.lackingSlashFor(item).ifPresent(path -> lackingSlash.add(path.path()));
+    selection.findPathLackingSlash(item).ifPresent(path -> pathsLackingSlash.add(path.path()));
     if (!selection.excludes(item)) {
       return selection.contains(item);
     }
     PathPrefixes.selfAndParents(item).stream()
-        .filter(selection.excluded()::contains)
+        .filter(selection.exclusions()::contains)
         .forEach(usedExclusions::add);
     markFound(selection, item);
     return false;
@@ -40,15 +40,15 @@ public final class PathMatches {
 
   /** Marks the requested paths that cover an item as found in the snapshot. */
   public void markFound(Selection selection, String item) {
-    selection.pathsOf(item).forEach(this::markFound);
+    selection.pathsSelecting(item).forEach(this::markFound);
   }
 
   public void markFound(WantedPath path) {
-    found.add(path.path());
+    foundPaths.add(path.path());
   }
 
   public boolean isFound(WantedPath path) {
-    return found.contains(path.path());
+    return foundPaths.contains(path.path());
   }
 
   /**
@@ -56,7 +56,7 @@ public final class PathMatches {
    * it.
    */
   public boolean lacksTrailingSlash(WantedPath item) {
-    return lackingSlash.contains(item.path());
+    return pathsLackingSlash.contains(item.path());
   }
 
   /**
@@ -64,19 +64,20 @@ public final class PathMatches {
    * checked if the snapshot has a requested path that it could apply to.
    */
   public List<String> findUnusedExclusions(Selection selection) {
-    return selection.excluded().stream()
+    return selection.exclusions().stream()
         .filter(path -> !usedExclusions.contains(path))
         .filter(path -> isBelowFoundPath(path) || mayBeLinkedToFoundIdentity(path))
         .sorted()
         .toList();
   }
 
-  private boolean isBelowFoundPath(String excluded) {
-    return PathPrefixes.selfAndParents(excluded).stream().anyMatch(found::contains);
+  private boolean isBelowFoundPath(String excludedPath) {
+    return PathPrefixes.selfAndParents(excludedPath).stream().anyMatch(foundPaths::contains);
   }
 
   /** For example, an excluded entity can be a member of a requested group. */
-  private boolean mayBeLinkedToFoundIdentity(String excluded) {
-    return found.stream().anyMatch(path -> WantedPath.of(path).mayLinkTo(WantedPath.of(excluded)));
+  private boolean mayBeLinkedToFoundIdentity(String excludedPath) {
+    return foundPaths.stream()
+        .anyMatch(path -> WantedPath.of(path).mayLinkTo(WantedPath.of(excludedPath)));
   }
 }

@@ -61,10 +61,13 @@ public final class PlanDraft {
    * What the pause would write for each item that is assigned to it, by key. The API planner skips
    * these items.
    */
-  private final Map<String, PauseContent> inPause = new TreeMap<>();
+  private final Map<String, PauseContent> pauseContentByKey = new TreeMap<>();
 
-  /** The items in {@link #inPause} that the API would have written if the run needed no pause. */
-  private final Set<String> insteadOfApi = new HashSet<>();
+  /**
+   * The items in {@link #pauseContentByKey} that the API would have written if the run needed no
+   * pause.
+   */
+  private final Set<String> apiWritableKeys = new HashSet<>();
 
   /**
    * Creates an empty draft.
@@ -94,8 +97,8 @@ public final class PlanDraft {
     copy.decisions.putAll(decisions);
     copy.references.putAll(references);
     copy.unchangedCount.set(unchangedCount.get());
-    copy.inPause.putAll(inPause);
-    copy.insteadOfApi.addAll(insteadOfApi);
+    copy.pauseContentByKey.putAll(pauseContentByKey);
+    copy.apiWritableKeys.addAll(apiWritableKeys);
     return copy;
   }
 
@@ -107,7 +110,7 @@ public final class PlanDraft {
    */
   public void add(String key, Difference difference, boolean isNamed, ReferenceChange change) {
     boolean mayOverwrite =
-        request.overwrite()
+        request.allowsOverwrite()
             || (isNamed && request.allows(RecoveryRequest.RecoverOption.OVERWRITE_NAMED));
     add(key, Decision.of(difference, isNamed, mayOverwrite), change);
   }
@@ -122,7 +125,7 @@ public final class PlanDraft {
       unchangedCount.incrementAndGet();
     }
     if (!difference.equals(Difference.SAME)) {
-      decide(key, decision);
+      recordUnlessLeftOut(key, decision);
     }
     if (!change.isEmpty()) {
       references.put(key, change);
@@ -133,12 +136,13 @@ public final class PlanDraft {
   /**
    * Assigns an item to the pause, which writes it as storage records.
    *
-   * @param hasApi whether the item would be written through the API if the run needed no pause
+   * @param isWritableByApi whether the item would be written through the API if the run needed no
+   *     pause
    */
-  public void assignToPause(String key, PauseContent content, boolean hasApi) {
-    inPause.put(key, content);
-    if (hasApi) {
-      insteadOfApi.add(key);
+  public void assignToPause(String key, PauseContent content, boolean isWritableByApi) {
+    pauseContentByKey.put(key, content);
+    if (isWritableByApi) {
+      apiWritableKeys.add(key);
     }
   }
 
@@ -148,10 +152,10 @@ public final class PlanDraft {
   }
 
   public void refuse(String key, List<Note> reasons) {
-    decide(key, Decision.refusal(reasons));
+    recordUnlessLeftOut(key, Decision.refusal(reasons));
   }
 
-  private void decide(String key, Decision decision) {
+  private void recordUnlessLeftOut(String key, Decision decision) {
     if (!isLeftOut(key)) {
       decisions.put(key, decision);
     }
@@ -170,10 +174,12 @@ public final class PlanDraft {
    * Does nothing if the item is kept or refused.
    */
   public void amend(String key, UnaryOperator<Difference> change) {
-    Decision before =
+    Decision previousDecision =
         decisions.getOrDefault(key, new Decision(Decision.Action.NONE, Difference.SAME));
-    if (before.willMatchSnapshot()) {
-      decide(key, new Decision(before.action(), change.apply(before.difference())));
+    if (previousDecision.willMatchSnapshot()) {
+      recordUnlessLeftOut(
+          key,
+          new Decision(previousDecision.action(), change.apply(previousDecision.difference())));
     }
   }
 
@@ -189,11 +195,11 @@ public final class PlanDraft {
    * Compares an item with the running cluster, and records the decision. If the comparison fails,
    * only this item is refused, unless Vault is unreachable.
    */
-  public void compare(String key, Task<LiveComparison> compare, boolean isNamed)
+  public void compare(String key, Task<LiveComparison> comparisonTask, boolean isNamed)
       throws IOException, InterruptedException {
     try {
-      LiveComparison live = compare.run();
-      add(key, live.difference(), isNamed, live.references());
+      LiveComparison comparison = comparisonTask.run();
+      add(key, comparison.difference(), isNamed, comparison.referenceChange());
     } catch (ExplainedException failure) {
       refuse(key, ItemProblem.ERROR.note(Failures.message(failure)));
       if (failure.canRetry()) {
@@ -230,18 +236,18 @@ public final class PlanDraft {
   }
 
   public boolean isAssignedToPause(String key) {
-    return inPause.containsKey(key);
+    return pauseContentByKey.containsKey(key);
   }
 
   /** Returns everything that the pause writes. */
-  public PauseContent pause() {
+  public PauseContent pauseContent() {
     return PauseContent.join(List.copyOf(pauseParts().values()));
   }
 
   /** Returns what the pause writes for each item, by key, so that items at one path stay apart. */
   public Map<FullPath, PauseContent> pauseParts() {
     Map<FullPath, PauseContent> parts = new LinkedHashMap<>();
-    inPause.forEach((key, content) -> {
+    pauseContentByKey.forEach((key, content) -> {
       if (writes(key)) {
         parts.put(new FullPath(key), content);
       }
@@ -251,7 +257,7 @@ public final class PlanDraft {
 
   /** Returns whether the pause writes an item that the API could have written too. */
   public boolean pauseReplacesApi() {
-    return insteadOfApi.stream().anyMatch(this::writes);
+    return apiWritableKeys.stream().anyMatch(this::writes);
   }
 
   public boolean writes(String key) {
@@ -259,7 +265,7 @@ public final class PlanDraft {
     return decision != null && decision.writes();
   }
 
-  public boolean writesIn(String prefix) {
+  public boolean writesUnder(String prefix) {
     return decisions.keySet().stream().anyMatch(key -> key.startsWith(prefix) && writes(key));
   }
 
@@ -268,9 +274,9 @@ public final class PlanDraft {
    * write adds or removes, and only the dependencies of each item that isn't written.
    */
   public Map<String, ReferenceChange> referencesOfWrites() {
-    Map<String, ReferenceChange> written = new HashMap<>(references);
-    written.replaceAll((key, change) -> writes(key) ? change : change.dependenciesOnly());
-    written.values().removeIf(ReferenceChange::isEmpty);
-    return written;
+    Map<String, ReferenceChange> changesByKey = new HashMap<>(references);
+    changesByKey.replaceAll((key, change) -> writes(key) ? change : change.dependenciesOnly());
+    changesByKey.values().removeIf(ReferenceChange::isEmpty);
+    return changesByKey;
   }
 }

@@ -15,18 +15,18 @@ import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
  */
 public final class Selection {
   private final List<WantedPath> paths;
-  private final Set<String> excluded;
+  private final Set<String> exclusions;
   private final Map<String, WantedPath> byPath = new HashMap<>();
 
   /**
    * Creates a selection.
    *
-   * @param excluded the paths of the items to leave out, and the prefixes to leave out, which end
+   * @param exclusions the paths of the items to leave out, and the prefixes to leave out, which end
    *     with a slash
    */
-  public Selection(Collection<WantedPath> paths, Collection<String> excluded) {
+  public Selection(Collection<WantedPath> paths, Collection<String> exclusions) {
     this.paths = paths.stream().distinct().toList();
-    this.excluded = Set.copyOf(excluded);
+    this.exclusions = Set.copyOf(exclusions);
     paths.stream().filter(path -> !path.onlyPlace()).forEach(path -> byPath.put(path.path(), path));
   }
 
@@ -38,41 +38,41 @@ public final class Selection {
     return paths;
   }
 
-  public Set<String> excluded() {
-    return excluded;
+  public Set<String> exclusions() {
+    return exclusions;
   }
 
   /** Returns a selection with other requested paths and the same exclusions. */
-  public Selection with(Collection<WantedPath> others) {
-    return new Selection(others, excluded);
+  public Selection withPaths(Collection<WantedPath> newPaths) {
+    return new Selection(newPaths, exclusions);
   }
 
-  public boolean contains(String item) {
-    return !pathsOf(item).isEmpty() && !excludes(item);
+  public boolean contains(String itemPath) {
+    return !pathsSelecting(itemPath).isEmpty() && !excludes(itemPath);
   }
 
   /**
    * Returns whether the user requested the item by its own path, and not only by a prefix above it.
    */
-  public boolean hasExactPath(String item) {
-    return !item.endsWith("/") && byPath.containsKey(item);
+  public boolean hasExactPath(String itemPath) {
+    return !itemPath.endsWith("/") && byPath.containsKey(itemPath);
   }
 
-  public boolean excludes(String item) {
-    return PathPrefixes.selfAndParents(item).stream().anyMatch(excluded::contains);
+  public boolean excludes(String itemPath) {
+    return PathPrefixes.selfAndParents(itemPath).stream().anyMatch(exclusions::contains);
   }
 
   /** Returns whether a path prefix, or anything below it, is excluded. */
   public boolean excludesPartOf(String prefix) {
-    return excludes(prefix) || excluded.stream().anyMatch(path -> path.startsWith(prefix));
+    return excludes(prefix) || exclusions.stream().anyMatch(path -> path.startsWith(prefix));
   }
 
   /**
    * Returns the requested paths that select an item: its own path first, then its prefixes from
    * longest to shortest.
    */
-  public List<WantedPath> pathsOf(String item) {
-    return PathPrefixes.selfAndParents(item).stream()
+  public List<WantedPath> pathsSelecting(String itemPath) {
+    return PathPrefixes.selfAndParents(itemPath).stream()
         .map(byPath::get)
         .filter(Objects::nonNull)
         .toList();
@@ -82,8 +82,8 @@ public final class Selection {
    * Returns the requested path that would be a prefix of the item's path if it ended with a slash,
    * such as {@code secret/app} for {@code secret/app/db}.
    */
-  Optional<WantedPath> lackingSlashFor(String item) {
-    return PathPrefixes.selfAndParents(item).stream()
+  Optional<WantedPath> findPathLackingSlash(String itemPath) {
+    return PathPrefixes.selfAndParents(itemPath).stream()
         .skip(1)
         .map(prefix -> byPath.get(prefix.substring(0, prefix.length() - 1)))
         .filter(Objects::nonNull)

@@ -18,7 +18,8 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
  * @param onlyPlace whether to only move a mount back to this path, without recovering its contents
  */
 public record WantedPath(String path, String target, boolean onlyPlace) {
-  private static final Pattern POLICY = Pattern.compile("sys/polic(?:y|ies/acl)(?:/(.*))?");
+  private static final Pattern POLICY_PATH_PATTERN =
+      Pattern.compile("sys/polic(?:y|ies/acl)(?:/(.*))?");
 
   public static WantedPath of(String path) {
     return of(path, Optional.empty());
@@ -31,25 +32,25 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
    *     keeps its name if the destination ends with a slash
    */
   public static WantedPath of(String path, Optional<String> target) {
-    String from = spell(path);
-    String to = target.map(WantedPath::spell).orElse(from);
-    if (from.endsWith("/") && !to.endsWith("/")) {
-      to += "/";
-    } else if (!from.endsWith("/") && to.endsWith("/")) {
-      to += from.substring(from.lastIndexOf('/') + 1);
+    String sourcePath = normalize(path);
+    String targetPath = target.map(WantedPath::normalize).orElse(sourcePath);
+    if (sourcePath.endsWith("/") && !targetPath.endsWith("/")) {
+      targetPath += "/";
+    } else if (!sourcePath.endsWith("/") && targetPath.endsWith("/")) {
+      targetPath += sourcePath.substring(sourcePath.lastIndexOf('/') + 1);
     }
-    return new WantedPath(from, to, false);
+    return new WantedPath(sourcePath, targetPath, false);
   }
 
   /**
    * Normalizes the path of a policy or workflow. The API has two paths for each policy, and the
    * server stores the names of policies and workflows in lower case.
    */
-  private static String spell(String path) {
+  private static String normalize(String path) {
     if (path.startsWith("sys/workflows/manage/")) {
       return path.toLowerCase(Locale.ROOT);
     }
-    Matcher policy = POLICY.matcher(path);
+    Matcher policy = POLICY_PATH_PATTERN.matcher(path);
     if (!policy.matches()) {
       return path;
     }
@@ -83,7 +84,7 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
   }
 
   /** Returns whether excluding this path can narrow a recovery of the given paths. */
-  public boolean canNarrow(List<WantedPath> paths) {
+  public boolean canBeExcludedFrom(List<WantedPath> paths) {
     return paths.stream().anyMatch(path -> path.contains(this) || path.mayLinkTo(this));
   }
 
@@ -113,12 +114,12 @@ public record WantedPath(String path, String target, boolean onlyPlace) {
    * Returns a copy whose path is spelled as the snapshot stores it. The target changes too, unless
    * the item is recovered to another path.
    */
-  public WantedPath withSourcePath(String spelling) {
-    return new WantedPath(spelling, hasOtherTarget() ? target : spelling, onlyPlace);
+  public WantedPath withSourcePath(String storedPath) {
+    return new WantedPath(storedPath, hasOtherTarget() ? target : storedPath, onlyPlace);
   }
 
   /** Removes trailing whitespace and a trailing slash, as {@code vault kv get} does. */
-  public WantedPath stripped() {
+  public WantedPath withoutTrailingSlashOrSpace() {
     return new WantedPath(
         path.replaceFirst("/?\\s*$", ""), target.replaceFirst("/?\\s*$", ""), onlyPlace);
   }

@@ -36,7 +36,7 @@ public final class PausePlanner {
   final RecoveryRequest request;
   final SnapshotMounts older;
   final PlanDraft draft;
-  public final IdIndexes ids;
+  public final IdIndexes idIndexes;
 
   /**
    * Tests whether the item that a storage record belongs to could also be recovered through the
@@ -45,7 +45,7 @@ public final class PausePlanner {
   final BiPredicate<NamespacedMount, ParsedStorageKey> isWritableByApi;
 
   private final Task<CurrentCluster> clusterReader;
-  private @Nullable CurrentCluster current;
+  private @Nullable CurrentCluster currentCluster;
 
   public PausePlanner(
       RecoveryRequest request,
@@ -58,10 +58,10 @@ public final class PausePlanner {
     this.draft = draft;
     this.isWritableByApi = isWritableByApi;
     this.clusterReader = clusterReader;
-    this.ids = new IdIndexes(older, this::currentMounts);
+    this.idIndexes = new IdIndexes(older, this::currentMounts);
   }
 
-  public boolean isWhole(NamespacedMount mount) {
+  public boolean isRecoveredWhole(NamespacedMount mount) {
     return draft.isAssignedToPause(mount.pathText());
   }
 
@@ -69,40 +69,44 @@ public final class PausePlanner {
    * Plans to recover a mount as a whole in the pause, with all its storage records except those of
    * excluded items.
    *
-   * @param hasApi whether the mount's data would be written through the API if the run needed no
-   *     pause
+   * @param isDataWritableByApi whether the mount's data would be written through the API if the run
+   *     needed no pause
    */
-  public void planWhole(NamespacedMount mount, boolean hasApi)
+  public void planWholeMount(NamespacedMount mount, boolean isDataWritableByApi)
       throws IOException, InterruptedException {
     String path = mount.pathText();
     draft.removeDecisionsBelow(path);
-    List<MountItem> leftOut = findExcluded(mount);
+    List<MountItem> excludedItems = findExcludedItems(mount);
     draft.assignToPause(
         path,
         new PauseContent(
             List.of(mount),
-            leftOut.stream().flatMap(item -> item.keys().stream()).collect(Collectors.toSet()),
+            excludedItems.stream()
+                .flatMap(item -> item.storageKeys().stream())
+                .collect(Collectors.toSet()),
             Map.of(),
             List.of(),
             List.of()),
-        hasApi);
+        isDataWritableByApi);
     if (!MountConflicts.hasNamespaceOf(mount, older, currentMounts())) {
       draft.refuse(path, MergeSkipReason.NAMESPACE_DELETED.note());
       return;
     }
-    Difference difference = MountItem.describeMount(older, mount, leftOut);
-    List<NamespacedMount> replaced =
+    Difference difference = MountItem.describeMountRecovery(older, mount, excludedItems);
+    List<NamespacedMount> replacedMounts =
         MountConflicts.find(currentMounts(), mount, Set.of()).replaceableMounts();
-    for (NamespacedMount empty : replaced) {
-      Note remark = SideEffect.REPLACES_EMPTY_MOUNT.note(empty.entry().type());
+    for (NamespacedMount emptyMount : replacedMounts) {
+      Note remark = SideEffect.REPLACES_EMPTY_MOUNT.note(emptyMount.entry().type());
       difference =
-          difference.withRemarks(State.MISSING, List.of(remark)).withLiveValuesHashed(empty.uuid());
-      difference = empty.uuid().equals(mount.uuid()) ? difference : difference.asRecreated();
+          difference
+              .withRemarks(State.MISSING, List.of(remark))
+              .withLiveValuesHashed(emptyMount.uuid());
+      difference = emptyMount.uuid().equals(mount.uuid()) ? difference : difference.asRecreated();
     }
-    draft.add(path, difference, false, ids.changeOfWholeMount(mount, replaced));
+    draft.add(path, difference, false, idIndexes.changeOfWholeMount(mount, replacedMounts));
   }
 
-  private List<MountItem> findExcluded(NamespacedMount mount) throws IOException {
+  private List<MountItem> findExcludedItems(NamespacedMount mount) throws IOException {
     Selection selection = request.selection();
     if (!selection.excludesPartOf(mount.pathText())) {
       return List.of();
@@ -118,14 +122,15 @@ public final class PausePlanner {
    * Plans to recover a mount as a whole instead of through the API, if it was disabled since the
    * snapshot, had data, and nothing blocks its path.
    */
-  public void planWholeIfDisabled(NamespacedMount mount) throws IOException, InterruptedException {
+  public void planWholeMountIfDisabled(NamespacedMount mount)
+      throws IOException, InterruptedException {
     SnapshotMounts now = currentMounts();
-    if (!isWhole(mount)
+    if (!isRecoveredWhole(mount)
         && now.byUuid(mount.uuid()).isEmpty()
         && MountConflicts.hasNamespaceOf(mount, older, now)
-        && MountConflicts.find(now, mount, Set.of()).obstacles().isEmpty()
-        && !older.namespaceContaining(mount).isEmpty(mount.entry())) {
-      planWhole(mount, true);
+        && MountConflicts.find(now, mount, Set.of()).blockerMessages().isEmpty()
+        && !older.namespaceContaining(mount).isMountEmpty(mount.entry())) {
+      planWholeMount(mount, true);
     }
   }
 
@@ -143,33 +148,33 @@ public final class PausePlanner {
    */
   public void planWhereApiIsNotExact(Map<WantedPath, NamespacedMount> paths)
       throws IOException, InterruptedException {
-    Map<WantedPath, NamespacedMount> mounted = new LinkedHashMap<>();
+    Map<WantedPath, NamespacedMount> stillMountedPaths = new LinkedHashMap<>();
     for (Map.Entry<WantedPath, NamespacedMount> path : paths.entrySet()) {
       NamespacedMount mount = path.getValue();
       if (currentMounts()
           .byUuid(mount.uuid())
           .filter(now -> now.namespace().equals(mount.namespace()))
           .isPresent()) {
-        mounted.put(path.getKey(), mount);
+        stillMountedPaths.put(path.getKey(), mount);
       }
     }
-    if (!mounted.isEmpty()) {
-      new RecordPlanner(this, mounted).planWhereApiIsNotExact();
+    if (!stillMountedPaths.isEmpty()) {
+      new RecordPlanner(this, stillMountedPaths).planWhereApiIsNotExact();
     }
   }
 
-  public CurrentCluster current() throws IOException, InterruptedException {
-    if (current == null) {
-      current = clusterReader.run();
+  public CurrentCluster currentCluster() throws IOException, InterruptedException {
+    if (currentCluster == null) {
+      currentCluster = clusterReader.run();
     }
-    return current;
+    return currentCluster;
   }
 
   public boolean hasReadCluster() {
-    return current != null;
+    return currentCluster != null;
   }
 
   public SnapshotMounts currentMounts() throws IOException, InterruptedException {
-    return current().mounts();
+    return currentCluster().mounts();
   }
 }

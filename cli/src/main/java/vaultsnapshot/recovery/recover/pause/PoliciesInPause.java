@@ -22,23 +22,23 @@ import vaultsnapshot.recovery.write.api.Policies;
  * Writes ACL policies as storage records in a pause that happens anyway, instead of afterwards
  * through the API. Otherwise, a role could be recovered while its policy still grants too much.
  */
-public record PoliciesInPause(SnapshotMounts older, SnapshotMounts fresh) {
+public record PoliciesInPause(SnapshotMounts older, SnapshotMounts freshMounts) {
 
   /**
    * Returns what the pause writes to recover each policy among these paths. Other paths are
    * ignored.
    */
-  public Map<FullPath, PauseContent> inPause(Set<FullPath> paths) throws IOException {
+  public Map<FullPath, PauseContent> contentsFor(Set<FullPath> paths) throws IOException {
     Map<FullPath, PauseContent> contents = new HashMap<>();
-    for (String namespace : fresh.snapshot().readableNamespaces()) {
+    for (String namespace : freshMounts.snapshot().readableNamespacePaths()) {
       if (older.namespace(namespace).isEmpty()
           || paths.stream().noneMatch(path -> Policies.isPolicy(namespace, path))) {
         continue;
       }
-      NamespacedMount system = fresh.systemMount(namespace);
-      String prefix = fresh.storagePrefixOf(system);
+      NamespacedMount systemMount = freshMounts.systemMount(namespace);
+      String prefix = freshMounts.storagePrefixOf(systemMount);
       Map<String, byte[]> current = new HashMap<>();
-      fresh
+      freshMounts
           .snapshot()
           .scan(List.of(prefix + "policy/"), (key, content) -> current.put(key, content.read()));
       for (Map.Entry<String, JsonObject> policy :
@@ -46,20 +46,20 @@ public record PoliciesInPause(SnapshotMounts older, SnapshotMounts fresh) {
         FullPath path = Policies.pathOf(namespace, policy.getKey());
         if (paths.contains(path)) {
           String name = "policy/" + policy.getKey();
-          Optional<byte[]> before = Optional.ofNullable(current.get(prefix + name));
+          Optional<byte[]> currentRecord = Optional.ofNullable(current.get(prefix + name));
           RecordChange record =
               new RecordChange(
                   path.text(),
-                  system.uuid(),
+                  systemMount.uuid(),
                   prefix + name,
-                  before,
-                  Optional.of(withVersion(policy.getValue(), before)));
+                  currentRecord,
+                  Optional.of(serializeWithCurrentVersion(policy.getValue(), currentRecord)));
           contents.put(
               path,
               PauseContent.of(
                   new PauseItem(
                       path.text(),
-                      system,
+                      systemMount,
                       name,
                       Optional.empty(),
                       false,
@@ -76,11 +76,12 @@ public record PoliciesInPause(SnapshotMounts older, SnapshotMounts fresh) {
    * Serializes the snapshot's policy with the {@code DataVersion} of the current policy, because
    * OpenBao's check-and-set counter must not go backwards.
    */
-  private static byte[] withVersion(JsonObject wanted, Optional<byte[]> current) {
+  private static byte[] serializeWithCurrentVersion(
+      JsonObject wantedPolicy, Optional<byte[]> current) {
     current
         .flatMap(bytes -> Json.parseObject(new String(bytes, UTF_8)))
-        .map(now -> now.get("DataVersion"))
-        .ifPresent(version -> wanted.add("DataVersion", version));
-    return wanted.toString().getBytes(UTF_8);
+        .map(currentPolicy -> currentPolicy.get("DataVersion"))
+        .ifPresent(version -> wantedPolicy.add("DataVersion", version));
+    return wantedPolicy.toString().getBytes(UTF_8);
   }
 }

@@ -9,7 +9,7 @@ import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.RecordComparison;
 import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.merge.CaRecords;
-import vaultsnapshot.recovery.merge.Successors;
+import vaultsnapshot.recovery.merge.SuccessorFinder;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PauseItem;
 import vaultsnapshot.recovery.plan.ItemProblem;
@@ -36,7 +36,7 @@ final class RecordDecisions {
   private final PlanDraft draft;
   private final Selection selection;
   private final StoredItems items;
-  private final Successors successors;
+  private final SuccessorFinder successors;
 
   RecordDecisions(PausePlanner pausePlanner, Selection selection, StoredItems items) {
     this.pausePlanner = pausePlanner;
@@ -44,19 +44,19 @@ final class RecordDecisions {
     this.draft = pausePlanner.draft;
     this.selection = selection;
     this.items = items;
-    this.successors = new Successors(items.old(), items.now());
+    this.successors = new SuccessorFinder(items.oldItems(), items.currentItems());
   }
 
   /** Refuses an item. Assigning it to the pause keeps the API planner from writing it instead. */
   static void refuse(PlanDraft draft, String path, Note reason) {
     draft.refuse(path, reason);
-    draft.assignToPause(path, PauseContent.NOTHING, /* hasApi= */ false);
+    draft.assignToPause(path, PauseContent.NOTHING, /* isWritableByApi= */ false);
   }
 
   /**
    * Plans to reset settings to their defaults, because the older snapshot has no record of them.
    */
-  void planDefaults(StoredItem current, NamespacedMount mount)
+  void planResetToDefaults(StoredItem current, NamespacedMount mount)
       throws IOException, InterruptedException {
     RecordComparison comparison =
         new RecordComparison(Optional.empty(), Optional.of(current), false);
@@ -66,11 +66,12 @@ final class RecordDecisions {
   /**
    * Plans to recover an item of the older snapshot.
    *
-   * @param isNeededByIssuer whether {@link CaRecords#neededBy} lists the item for a wanted issuer
+   * @param isNeededByIssuer whether {@link CaRecords#itemsNeededBy} lists the item for a wanted
+   *     issuer
    */
   void plan(StoredItem item, NamespacedMount mount, boolean isNeededByIssuer)
       throws IOException, InterruptedException {
-    Optional<StoredItem> current = successors.inPlaceOf(item);
+    Optional<StoredItem> current = successors.findSelfOrSuccessor(item);
     if (isNameInUse(item, current)) {
       refuse(draft, item.path(), ItemProblem.NAME_IN_USE.note());
       return;
@@ -80,7 +81,7 @@ final class RecordDecisions {
       return;
     }
 
-    boolean wantsOldCredentials = request.oldCredentials().contains(item.path());
+    boolean wantsOldCredentials = request.oldCredentialsSelection().contains(item.path());
     RecordComparison comparison =
         new RecordComparison(Optional.of(item), current, wantsOldCredentials);
     Difference difference = comparison.difference();
@@ -114,7 +115,7 @@ final class RecordDecisions {
    */
   private boolean overwritesUnknownRecordUnasked(StoredItem item, Difference difference) {
     boolean isUnknown = item.parsedKey().type().form() == RecordType.Form.UNKNOWN;
-    boolean mayReplace = request.overwrite() || selection.hasExactPath(item.path());
+    boolean mayReplace = request.allowsOverwrite() || selection.hasExactPath(item.path());
     return isUnknown
         && difference.state() == State.LOSES_VALUE
         && mayReplace
@@ -125,29 +126,29 @@ final class RecordDecisions {
    * Records the decision for an item and assigns it to the pause. Refuses the item if its mount is
    * gone or in another namespace, or if another role now has its role ID.
    *
-   * @param alongside changes to other items' storage records that go with this write, such as the
-   *     CA chains of other issuers. They don't apply to items that are recovered themselves
+   * @param relatedChanges changes to other items' storage records that go with this write, such as
+   *     the CA chains of other issuers. They don't apply to items that are recovered themselves
    */
   private void decide(
       StoredItem item,
       NamespacedMount mount,
       RecordComparison comparison,
-      Difference planned,
-      List<RecordChange> alongside)
+      Difference plannedDifference,
+      List<RecordChange> relatedChanges)
       throws IOException, InterruptedException {
     String path = item.path();
-    Optional<NamespacedMount> live = pausePlanner.currentMounts().byUuid(mount.uuid());
-    if (live.isEmpty()
+    Optional<NamespacedMount> currentMount = pausePlanner.currentMounts().byUuid(mount.uuid());
+    if (currentMount.isEmpty()
         && !MountConflicts.hasNamespaceOf(
             mount, pausePlanner.older, pausePlanner.currentMounts())) {
       refuse(draft, path, MergeSkipReason.NAMESPACE_DELETED.note());
       return;
     }
-    if (live.isEmpty() || !live.get().namespace().equals(mount.namespace())) {
+    if (currentMount.isEmpty() || !currentMount.get().namespace().equals(mount.namespace())) {
       refuse(
           draft,
           path,
-          live.isPresent()
+          currentMount.isPresent()
               ? ItemProblem.MOUNT_IN_OTHER_NAMESPACE.note()
               : ItemProblem.MOUNT_REPLACED.noteAbout(mount.path()));
       return;
@@ -158,22 +159,27 @@ final class RecordDecisions {
     }
 
     FullPath current = new FullPath(comparison.currentPath().orElse(path));
-    Difference difference = planned.withWrittenPaths(List.of(live.get().pathOf(current, mount)));
-    if (difference.state() != State.SAME && !live.get().pathText().equals(mount.pathText())) {
+    Difference difference =
+        plannedDifference.withWrittenPaths(
+            List.of(currentMount.get().pathAfterMove(current, mount)));
+    if (difference.state() != State.SAME
+        && !currentMount.get().pathText().equals(mount.pathText())) {
       difference =
           difference.withRemarks(
-              difference.state(), List.of(SideEffect.IN_MOVED_MOUNT.noteAbout(live.get().path())));
+              difference.state(),
+              List.of(SideEffect.IN_MOVED_MOUNT.noteAbout(currentMount.get().path())));
     }
 
-    PauseItem merged = PauseItem.of(path, live.get(), item, comparison);
-    ReferenceChange references = comparison.references(mount);
+    PauseItem pauseItem = PauseItem.of(path, currentMount.get(), item, comparison);
+    ReferenceChange references = comparison.referenceChange(mount);
     if (difference.state() == State.MISSING) {
       references =
           references.withDependencies(
-              Dependencies.deletedWith(item.parsedKey(), pausePlanner.older.snapshot()));
+              Dependencies.externalKeysDeletedWith(
+                  item.parsedKey(), pausePlanner.older.snapshot()));
     }
     draft.add(path, difference, selection.hasExactPath(path), references);
-    boolean hasApi = pausePlanner.isWritableByApi.test(mount, item.parsedKey());
-    draft.assignToPause(path, PauseContent.of(merged, alongside), hasApi);
+    boolean isWritableByApi = pausePlanner.isWritableByApi.test(mount, item.parsedKey());
+    draft.assignToPause(path, PauseContent.of(pauseItem, relatedChanges), isWritableByApi);
   }
 }

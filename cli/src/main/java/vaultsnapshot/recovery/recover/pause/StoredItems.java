@@ -8,15 +8,17 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
 /**
  * The items that {@link RecordPlanner} has read from the two snapshots.
  *
- * @param old the older snapshot's items, by item ID
- * @param now the running cluster's items, by item ID
+ * @param oldItems the older snapshot's items, by item ID
+ * @param currentItems the running cluster's items, by item ID
  * @param currentRecords the running cluster's decrypted records at the storage keys of the old
  *     items, by storage key
  */
 record StoredItems(
-    Map<String, StoredItem> old, Map<String, StoredItem> now, Map<String, byte[]> currentRecords) {
+    Map<String, StoredItem> oldItems,
+    Map<String, StoredItem> currentItems,
+    Map<String, byte[]> currentRecords) {
   CaRecords caRecords() {
-    return new CaRecords(old, now);
+    return new CaRecords(oldItems, currentItems);
   }
 
   boolean hasChangedRecord(StoredItem oldItem) {

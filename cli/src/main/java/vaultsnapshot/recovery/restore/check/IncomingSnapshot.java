@@ -14,16 +14,17 @@ public sealed interface IncomingSnapshot {
   /**
    * A snapshot that is sent as it is, with its own seal.
    *
-   * @param mountTable a task that reads the size of the snapshot's mount table, which matters for
-   *     Vault but not for OpenBao
-   * @param services the auto-unseal services, such as KMS, as accessed with the user's credentials
+   * @param mountTableSizeReader a task that reads the size of the snapshot's mount table, which
+   *     matters for Vault but not for OpenBao
+   * @param sealServices the auto-unseal services, such as KMS, as accessed with the user's
+   *     credentials
    * @param sealHasWorked whether the target server has just sent a complete snapshot, which proves
    *     that its seal works
    */
   record Unchanged(
       ClusterComparison comparison,
-      Task<MountTableSize> mountTable,
-      SealServices services,
+      Task<MountTableSize> mountTableSizeReader,
+      SealServices sealServices,
       boolean sealHasWorked)
       implements IncomingSnapshot {
     @Override
@@ -36,8 +37,9 @@ public sealed interface IncomingSnapshot {
    * A snapshot that was rewritten for the target server: by {@code restore}, in a pause, or by
    * {@code open}. It has that server's own seal and nodes.
    *
-   * @param fresh a complete snapshot that the target server has just sent
+   * @param targetSnapshot a complete snapshot that the target server has just sent
    */
-  record MadeForTarget(ServerVersion version, MountTableSize mountTable, OpenSnapshot fresh)
+  record MadeForTarget(
+      ServerVersion version, MountTableSize mountTableSize, OpenSnapshot targetSnapshot)
       implements IncomingSnapshot {}
 }

@@ -24,7 +24,7 @@ final class MountTableCheck {
    * is needed because Vault adds its own mounts and fields to the table, and compresses it
    * differently.
    */
-  private static final double SAFE_SHARE = 0.9;
+  private static final double SAFE_FRACTION = 0.9;
 
   private MountTableCheck() {}
 
@@ -35,34 +35,36 @@ final class MountTableCheck {
       // OpenBao stores each mount in its own entry, so the table's size doesn't matter.
       return Optional.empty();
     }
-    MountTableSize table =
+    MountTableSize tableSize =
         switch (incoming) {
-          case IncomingSnapshot.Unchanged plain -> plain.mountTable().run();
-          case IncomingSnapshot.MadeForTarget made -> made.mountTable();
+          case IncomingSnapshot.Unchanged unchangedSnapshot ->
+              unchangedSnapshot.mountTableSizeReader().run();
+          case IncomingSnapshot.MadeForTarget rewrittenSnapshot ->
+              rewrittenSnapshot.mountTableSize();
         };
-    Optional<Long> limit = readLimit(cluster);
-    if (table.bytes() <= SAFE_SHARE * limit.orElse(DEFAULT_LIMIT_BYTES)) {
+    Optional<Long> limit = readMaxEntrySize(cluster);
+    if (tableSize.bytes() <= SAFE_FRACTION * limit.orElse(DEFAULT_LIMIT_BYTES)) {
       return Optional.empty();
     }
-    if (table.isNew() && limit.isPresent() && table.bytes() > limit.get()) {
+    if (tableSize.isBuiltByCli() && limit.isPresent() && tableSize.bytes() > limit.get()) {
       throw new ExplainedException(
           ("The mount table would be %,d bytes, but this Vault limits a storage entry to"
                   + " %,d. The cluster was not changed. Set max_entry_size = %d in the storage block"
                   + " of each node, and restart the nodes.")
-              .formatted(table.bytes(), limit.get(), 2L * table.bytes()));
+              .formatted(tableSize.bytes(), limit.get(), 2L * tableSize.bytes()));
     }
-    return Optional.of(new TargetWarning.LargeMountTable(table.bytes(), limit));
+    return Optional.of(new TargetWarning.LargeMountTable(tableSize.bytes(), limit));
   }
 
   /**
    * Reads Raft's {@code max_entry_size}. Returns nothing if the token can't read the configuration,
    * or Vault doesn't show the setting.
    */
-  private static Optional<Long> readLimit(VaultSession cluster) throws InterruptedException {
+  private static Optional<Long> readMaxEntrySize(VaultSession cluster) throws InterruptedException {
     JsonObject configuration;
     try {
       configuration = DataApi.of(cluster, "").read("sys/config/state/sanitized").orElse(Json.of());
-    } catch (VaultException refused) {
+    } catch (VaultException configUnreadable) {
       return Optional.empty();
     }
     JsonObject raft = Json.objectOrEmpty(Json.objectOrEmpty(configuration, "storage"), "raft");

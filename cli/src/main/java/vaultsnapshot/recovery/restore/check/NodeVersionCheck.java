@@ -21,26 +21,27 @@ public final class NodeVersionCheck {
    */
   public static Optional<TargetWarning> run(VaultSession cluster, TargetCluster target)
       throws InterruptedException {
-    if (target.standbys().isEmpty()) {
+    if (target.standbyAddresses().isEmpty()) {
       return Optional.empty();
     }
     List<ServerVersion> versions =
-        nodes(cluster).stream()
+        readNodes(cluster).stream()
             .flatMap(node -> Json.text(node, "version").stream())
             .filter(version -> !version.isEmpty())
             .map(target.version()::withReportedVersion)
             .distinct()
             .toList();
-    return versions.stream().anyMatch(one -> versions.stream().anyMatch(one::isOlderThan))
+    return versions.stream()
+            .anyMatch(nodeVersion -> versions.stream().anyMatch(nodeVersion::isOlderThan))
         ? Optional.of(new TargetWarning.MixedVersions(versions))
         : Optional.empty();
   }
 
-  private static List<JsonObject> nodes(VaultSession cluster) throws InterruptedException {
+  private static List<JsonObject> readNodes(VaultSession cluster) throws InterruptedException {
     try {
       return Json.objects(
           new StatusApi(cluster).read(VaultOperation.NODES).orElseGet(JsonObject::new), "nodes");
-    } catch (VaultException unknown) {
+    } catch (VaultException nodesUnreadable) {
       // A restore must not fail for the sake of a warning.
       return List.of();
     }

@@ -14,7 +14,7 @@ public enum SourceClusterState {
    */
   UNKNOWN;
 
-  public SnapshotRewriter.Purpose purpose() {
+  public SnapshotRewriter.Purpose rewritePurpose() {
     return this == RUNS ? SnapshotRewriter.Purpose.COPY : SnapshotRewriter.Purpose.MOVE;
   }
 }

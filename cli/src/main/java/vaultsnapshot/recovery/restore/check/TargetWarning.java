@@ -11,19 +11,20 @@ public sealed interface TargetWarning {
    * The snapshot is from a newer version than the server. Neither product supports such a
    * downgrade.
    */
-  record NewerSnapshot(ServerVersion snapshot, ServerVersion server) implements TargetWarning {}
+  record NewerSnapshot(ServerVersion snapshotVersion, ServerVersion serverVersion)
+      implements TargetWarning {}
 
   /** The target's nodes run different versions, as in a rolling upgrade. */
   record MixedVersions(List<ServerVersion> versions) implements TargetWarning {}
 
   /** The target runs a newer version than any that the CLI was tested with. */
-  record UntestedServer(ServerVersion server) implements TargetWarning {}
+  record UntestedServer(ServerVersion serverVersion) implements TargetWarning {}
 
   /**
    * The target's version is tested, but the snapshot comes from a newer version than any tested
    * one.
    */
-  record UntestedSnapshot(ServerVersion snapshot) implements TargetWarning {}
+  record UntestedSnapshot(ServerVersion snapshotVersion) implements TargetWarning {}
 
   /**
    * The mount table may exceed Vault's {@code max_entry_size}.
@@ -45,7 +46,7 @@ public sealed interface TargetWarning {
    *
    * @param timeout the configured {@code http_read_timeout}; empty if the CLI couldn't read it
    */
-  record SlowUpload(long bytes, Duration time, Optional<Duration> timeout)
+  record SlowUpload(long bytes, Duration estimatedTime, Optional<Duration> timeout)
       implements TargetWarning {}
 
   /** The upload speed couldn't be measured. */

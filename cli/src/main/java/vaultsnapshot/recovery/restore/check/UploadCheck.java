@@ -23,30 +23,32 @@ public final class UploadCheck {
    * The fraction of the timeout that the upload may take without a warning. The margin is needed
    * because the estimate is based on the fastest measured speed.
    */
-  private static final double SAFE_SHARE = 0.7;
+  private static final double SAFE_FRACTION = 0.7;
 
   private UploadCheck() {}
 
   /**
    * Returns a warning if the upload may time out, or if its speed couldn't be measured.
    *
-   * @param heldBack how long a pause may withhold the upload's last bytes, which adds to the
+   * @param holdBackTime how long a pause may withhold the upload's last bytes, which adds to the
    *     upload's time
    */
   public static Optional<TargetWarning> run(
-      VaultSession cluster, NetworkSpeed network, Duration heldBack) throws InterruptedException {
-    if (network.uploadTime().isEmpty()) {
-      return Optional.of(new TargetWarning.UnmeasuredUpload(network.sizeBytes()));
+      VaultSession cluster, NetworkSpeed networkSpeed, Duration holdBackTime)
+      throws InterruptedException {
+    if (networkSpeed.uploadTime().isEmpty()) {
+      return Optional.of(new TargetWarning.UnmeasuredUpload(networkSpeed.snapshotBytes()));
     }
-    Duration time = network.uploadTime().get().plus(heldBack);
-    if (time.isZero()) {
+    Duration uploadTime = networkSpeed.uploadTime().get().plus(holdBackTime);
+    if (uploadTime.isZero()) {
       return Optional.empty();
     }
     Optional<Duration> timeout = readTimeout(cluster);
-    if (time.toMillis() <= SAFE_SHARE * timeout.orElse(DEFAULT_TIMEOUT).toMillis()) {
+    if (uploadTime.toMillis() <= SAFE_FRACTION * timeout.orElse(DEFAULT_TIMEOUT).toMillis()) {
       return Optional.empty();
     }
-    return Optional.of(new TargetWarning.SlowUpload(network.sizeBytes(), time, timeout));
+    return Optional.of(
+        new TargetWarning.SlowUpload(networkSpeed.snapshotBytes(), uploadTime, timeout));
   }
 
   /**
@@ -60,7 +62,7 @@ public final class UploadCheck {
       return Json.objects(configuration, "listeners").stream()
           .map(listener -> timeoutOf(Json.objectOrEmpty(listener, "config")))
           .min(Comparator.naturalOrder());
-    } catch (VaultException | DateTimeParseException unknown) {
+    } catch (VaultException | DateTimeParseException timeoutUnreadable) {
       return Optional.empty();
     }
   }

@@ -18,61 +18,66 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *
  * @param itemChanges the counts of the items that the restore reverts; empty if the snapshot wasn't
  *     compared with the target's current data. The other components then reflect only the snapshot
- * @param mayUnsealOthers whether the snapshot has a transit key, which another Vault cluster may
- *     use for auto-unseal
+ * @param mayUnsealOtherClusters whether the snapshot has a transit key, which another Vault cluster
+ *     may use for auto-unseal
  */
 public record Consequences(
     Optional<ItemChanges> itemChanges,
     List<AccessRow> accessChanges,
-    RevertedCredentials credentials,
-    LeaseChanges leases,
-    SecretIdChanges secretIds,
-    boolean mayUnsealOthers) {
+    RevertedCredentials revertedCredentials,
+    LeaseChanges leaseChanges,
+    SecretIdChanges secretIdChanges,
+    boolean mayUnsealOtherClusters) {
 
   /**
    * Works out the consequences of restoring a snapshot.
    *
-   * @param current a fresh snapshot of the target cluster to compare with; empty if it isn't
+   * @param targetSnapshot a fresh snapshot of the target cluster to compare with; empty if it isn't
    *     available, or if the snapshot comes from an unrelated cluster
    */
-  public static Consequences of(OpenSnapshot snapshot, Optional<OpenSnapshot> current, Instant now)
+  public static Consequences of(
+      OpenSnapshot snapshot, Optional<OpenSnapshot> targetSnapshot, Instant now)
       throws IOException, InterruptedException {
     ExternallyUsedSecrets secrets = ExternallyUsedSecrets.read(snapshot);
-    SecretIdChanges secretIds = SecretIdChanges.of(snapshot, current, now);
+    SecretIdChanges secretIdChanges = SecretIdChanges.of(snapshot, targetSnapshot, now);
     boolean hasTransitKey =
         secrets.keys().values().stream().anyMatch(key -> key.parsedKey().isTransitKey());
-    if (current.isEmpty()) {
+    if (targetSnapshot.isEmpty()) {
       return new Consequences(
           Optional.empty(),
           List.of(),
           RevertedCredentials.fromSnapshotAlone(secrets, now),
           LeaseChanges.fromSnapshotAlone(snapshot, now),
-          secretIds,
+          secretIdChanges,
           hasTransitKey);
     }
-    SnapshotDiff diff = SnapshotDiff.between(snapshot, current.get(), Scope.EVERYTHING);
+    SnapshotDiff diff = SnapshotDiff.between(snapshot, targetSnapshot.get(), Scope.EVERYTHING);
     return new Consequences(
         Optional.of(ItemChanges.of(diff)),
-        RestoredAccess.of(snapshot, current.get(), diff, secretIds.revived()),
-        RevertedCredentials.between(secrets, ExternallyUsedSecrets.read(current.get()), now),
-        LeaseChanges.between(snapshot, current.get(), now),
-        secretIds,
+        RestoredAccess.describeChanges(
+            snapshot, targetSnapshot.get(), diff, secretIdChanges.revivedIds()),
+        RevertedCredentials.between(secrets, ExternallyUsedSecrets.read(targetSnapshot.get()), now),
+        LeaseChanges.between(snapshot, targetSnapshot.get(), now),
+        secretIdChanges,
         hasTransitKey);
   }
 
-  public boolean isCompared() {
+  public boolean isComparedWithTarget() {
     return itemChanges.isPresent();
   }
 
   /** Returns the tokens and leases that clients may hold now, but can't use after the restore. */
   public List<Lease> endedLeases() {
-    return Stream.concat(leases.expiring().stream(), leases.orphaned().stream()).toList();
+    return Stream.concat(
+            leaseChanges.expiringLeases().stream(), leaseChanges.orphanedLeases().stream())
+        .toList();
   }
 
   /**
    * A change that the restore makes to an item that controls access, such as a policy or role.
    *
-   * @param steps descriptions of what the restore does to the item, such as "will be recreated"
+   * @param descriptions descriptions of what the restore does to the item, such as "will be
+   *     recreated"
    */
-  public record AccessRow(FullPath path, List<String> steps, AccessChange change) {}
+  public record AccessRow(FullPath path, List<String> descriptions, AccessChange change) {}
 }

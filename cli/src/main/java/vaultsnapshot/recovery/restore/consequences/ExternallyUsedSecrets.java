@@ -34,46 +34,52 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
  *
  * @param keys the cryptographic keys, by item ID
  * @param passwords the passwords, by item ID
- * @param mounts the storage prefixes of the mounts that were read
+ * @param mountStoragePrefixes the storage prefixes of the mounts that were read
  * @param namespaces the paths of the namespaces that were read, without a trailing slash
  */
 record ExternallyUsedSecrets(
     Map<String, StoredKey> keys,
     Map<String, Password> passwords,
-    Set<String> mounts,
+    Set<String> mountStoragePrefixes,
     Set<String> namespaces) {
   /**
    * Matches the timestamps among an item's credential fields. They are left out of the hash,
    * because they can change while the password stays the same.
    */
-  private static final Pattern TIMES = Pattern.compile(".*(rotation|password_last_set)");
+  private static final Pattern TIMESTAMP_FIELD_PATTERN =
+      Pattern.compile(".*(rotation|password_last_set)");
 
   /**
    * A cryptographic key, without its key material.
    *
    * @param versions a fingerprint of each version, by version number. A transit key's versions
    *     start at 1, and any other key has only version 0
-   * @param trimmedBelow the oldest version that still exists. Earlier versions are permanently
+   * @param oldestVersion the oldest version that still exists. Earlier versions are permanently
    *     deleted
    */
   record StoredKey(
-      String path, ParsedStorageKey parsedKey, TreeMap<Long, String> versions, long trimmedBelow) {}
+      String path,
+      ParsedStorageKey parsedKey,
+      TreeMap<Long, String> versions,
+      long oldestVersion) {}
 
   /**
    * The hash of a password that Vault stores for an external system.
    *
    * @param rotatedAt when Vault last rotated the password, if the item records that
-   * @param dueAt when Vault will next rotate the password; empty if no rotation is scheduled
+   * @param nextRotationAt when Vault will next rotate the password; empty if no rotation is
+   *     scheduled
    */
-  record Password(String path, String hash, Optional<Instant> rotatedAt, Optional<Instant> dueAt) {
-    boolean isDue(Instant now) {
-      return dueAt.filter(time -> !time.isAfter(now)).isPresent();
+  record Password(
+      String path, String hash, Optional<Instant> rotatedAt, Optional<Instant> nextRotationAt) {
+    boolean needsRotation(Instant now) {
+      return nextRotationAt.filter(time -> !time.isAfter(now)).isPresent();
     }
   }
 
   static ExternallyUsedSecrets read(OpenSnapshot snapshot) throws IOException {
     Map<String, Mount> mounts = new HashMap<>();
-    for (String path : snapshot.readableNamespaces()) {
+    for (String path : snapshot.readableNamespacePaths()) {
       Namespace namespace = snapshot.namespace(path);
       for (Mount entry : namespace.mounts()) {
         if (entry.isUserMounted()
@@ -86,9 +92,10 @@ record ExternallyUsedSecrets(
     // method's other credentials belong to clients, and a PKI engine has many certificates.
     List<String> prefixes =
         mounts.entrySet().stream()
-            .map(each ->
-                each.getKey()
-                    + (each.getValue().isAuthMethod() || each.getValue().type().equals("pki")
+            .map(prefixAndMount ->
+                prefixAndMount.getKey()
+                    + (prefixAndMount.getValue().isAuthMethod()
+                            || prefixAndMount.getValue().type().equals("pki")
                         ? "config"
                         : ""))
             .toList();
@@ -97,7 +104,7 @@ record ExternallyUsedSecrets(
             new HashMap<>(),
             new HashMap<>(),
             mounts.keySet(),
-            snapshot.readableNamespaces().stream()
+            snapshot.readableNamespacePaths().stream()
                 .map(path -> path.replaceFirst("/$", ""))
                 .collect(Collectors.toSet()));
     StorageKeyParser keyParser = new StorageKeyParser(snapshot);
@@ -108,75 +115,83 @@ record ExternallyUsedSecrets(
           ParsedStorageKey parsedKey = keyParser.parse(key);
           Mount mount = mounts.get(parsedKey.mountStoragePrefix());
           if (mount != null) {
-            secrets.add(mount, parsedKey, content, takenAt);
+            secrets.addIfKeyOrPassword(mount, parsedKey, content, takenAt);
           }
         });
     return secrets;
   }
 
-  private void add(
+  private void addIfKeyOrPassword(
       Mount mount, ParsedStorageKey parsedKey, LazyContent<byte[]> content, Instant takenAt)
       throws IOException {
     if (parsedKey.type().isRotatedPassword()) {
       // The AWS and Active Directory engines store a role's rotated credentials in a separate
       // record, so report them under the role's path.
-      String role =
+      String rolePath =
           parsedKey.mountPath() + parsedKey.relativeKey().replaceFirst("creds/", "roles/");
       passwords.put(
           parsedKey.storageKey(),
-          new Password(role, Sha256.hex(content.read()), Optional.empty(), Optional.empty()));
+          new Password(rolePath, Sha256.hex(content.read()), Optional.empty(), Optional.empty()));
     } else if (parsedKey.type().holdsKeyMaterial()
-        || !parsedKey.type().fieldRules().credentials().isEmpty()) {
+        || !parsedKey.type().fieldRules().credentialFields().isEmpty()) {
       ItemPart item = RecordReader.read(parsedKey, content.read(), takenAt).getFirst();
       if (parsedKey.type().holdsKeyMaterial() || mount.isSelfContained()) {
-        long oldest = Json.wholeNumber(item.fields(), "min_available_version").orElse(0L);
+        long minAvailableVersion =
+            Json.wholeNumber(item.fields(), "min_available_version").orElse(0L);
         keys.put(
-            item.id(), new StoredKey(item.path(), parsedKey, versions(item), Math.max(1, oldest)));
+            item.id(),
+            new StoredKey(
+                item.path(),
+                parsedKey,
+                versionFingerprintsOf(item),
+                Math.max(1, minAvailableVersion)));
       } else {
-        passwords.put(item.id(), password(item));
+        passwords.put(item.id(), passwordOf(item));
       }
     }
   }
 
-  private static TreeMap<Long, String> versions(ItemPart key) {
+  private static TreeMap<Long, String> versionFingerprintsOf(ItemPart key) {
     if (!key.parsedKey().isTransitKey()) {
-      return new TreeMap<>(Map.of(0L, hash(key)));
+      return new TreeMap<>(Map.of(0L, hashCredentials(key)));
     }
     // Identify each version by its creation time, because a recreated key has the same version
     // numbers.
-    JsonObject stored = Json.objectOrEmpty(key.fields(), "keys");
+    JsonObject storedVersions = Json.objectOrEmpty(key.fields(), "keys");
     TreeMap<Long, String> versions = new TreeMap<>();
-    for (String number : stored.keySet()) {
+    for (String number : storedVersions.keySet()) {
       versions.put(
-          Long.valueOf(number), Json.text(Json.objectOrEmpty(stored, number), "time").orElse(""));
+          Long.valueOf(number),
+          Json.text(Json.objectOrEmpty(storedVersions, number), "time").orElse(""));
     }
     return versions;
   }
 
-  private static Password password(ItemPart item) {
-    Optional<Instant> last = time(item, "static_account.last_vault_rotation");
-    long period = Json.wholeNumber(item.fields(), "static_account.rotation_period").orElse(0L);
+  private static Password passwordOf(ItemPart item) {
+    Optional<Instant> lastRotation = timestampOf(item, "static_account.last_vault_rotation");
+    long periodNanos = Json.wholeNumber(item.fields(), "static_account.rotation_period").orElse(0L);
     // Older servers don't store next_vault_rotation, so compute it from the last rotation.
-    Optional<Instant> next =
-        time(item, "static_account.next_vault_rotation")
-            .or(() -> last.filter(_ -> period > 0).map(time -> time.plusNanos(period)));
-    return new Password(item.path(), hash(item), last, next);
+    Optional<Instant> nextRotation =
+        timestampOf(item, "static_account.next_vault_rotation")
+            .or(() ->
+                lastRotation.filter(_ -> periodNanos > 0).map(time -> time.plusNanos(periodNanos)));
+    return new Password(item.path(), hashCredentials(item), lastRotation, nextRotation);
   }
 
   /**
    * Returns a timestamp field, or nothing if it is missing or has Go's zero time (in the year 1),
    * which means "never".
    */
-  private static Optional<Instant> time(ItemPart item, String field) {
+  private static Optional<Instant> timestampOf(ItemPart item, String field) {
     return Json.text(item.fields(), field).map(Instant::parse).filter(Instant.EPOCH::isBefore);
   }
 
-  private static String hash(ItemPart item) {
+  private static String hashCredentials(ItemPart item) {
     FieldRules rules = item.type().fieldRules();
     List<String> values =
-        rules.credentials().stream()
-            .filter(field -> !TIMES.matcher(field).matches())
-            .map(field -> rules.valueOf(item.fields(), field).toString())
+        rules.credentialFields().stream()
+            .filter(field -> !TIMESTAMP_FIELD_PATTERN.matcher(field).matches())
+            .map(field -> rules.normalizedValue(item.fields(), field).toString())
             .toList();
     return Sha256.hex(values.toString().getBytes(UTF_8));
   }

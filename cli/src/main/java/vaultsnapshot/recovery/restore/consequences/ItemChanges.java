@@ -8,20 +8,20 @@ import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
  * The numbers of items that were added, changed and deleted since a snapshot, and that a restore
  * therefore reverts.
  *
- * @param added the number of added items, including the entries inside added mounts
- * @param deleted the number of deleted items, including the entries inside deleted mounts
- * @param insideMounts the number of entries inside added or deleted mounts, which {@code diff}
+ * @param addedCount the number of added items, including the entries inside added mounts
+ * @param deletedCount the number of deleted items, including the entries inside deleted mounts
+ * @param countInsideMounts the number of entries inside added or deleted mounts, which {@code diff}
  *     doesn't count
- * @param addedOrChanged the added and changed items, whose current data the restore takes away
+ * @param addedOrChangedItems the added and changed items, whose current data the restore takes away
  * @param uncomparedNamespaces the namespaces that have changed, but can't be compared because they
  *     have their own unseal keys
  */
 public record ItemChanges(
-    long added,
-    long changed,
-    long deleted,
-    long insideMounts,
-    List<Change> addedOrChanged,
+    long addedCount,
+    long changedCount,
+    long deletedCount,
+    long countInsideMounts,
+    List<Change> addedOrChangedItems,
     List<String> uncomparedNamespaces) {
 
   /** Counts the changes in a diff from the snapshot to the current data. */
@@ -31,14 +31,14 @@ public record ItemChanges(
         count(diff, Change.Kind.CHANGED),
         count(diff, Change.Kind.DELETED),
         diff.changes().stream()
-            .filter(change -> !isLocked(change))
+            .filter(change -> !isLockedNamespace(change))
             .mapToLong(change -> change.entries().orElse(0L))
             .sum(),
         diff.changes().stream()
-            .filter(change -> change.kind() != Change.Kind.DELETED && !isLocked(change))
+            .filter(change -> change.kind() != Change.Kind.DELETED && !isLockedNamespace(change))
             .toList(),
         diff.changes().stream()
-            .filter(ItemChanges::isLocked)
+            .filter(ItemChanges::isLockedNamespace)
             .map(Change::path)
             .distinct()
             .toList());
@@ -46,12 +46,12 @@ public record ItemChanges(
 
   private static long count(SnapshotDiff diff, Change.Kind kind) {
     return diff.changes().stream()
-        .filter(change -> change.kind() == kind && !isLocked(change))
+        .filter(change -> change.kind() == kind && !isLockedNamespace(change))
         .mapToLong(change -> 1 + change.entries().orElse(0L))
         .sum();
   }
 
-  private static boolean isLocked(Change change) {
+  private static boolean isLockedNamespace(Change change) {
     return change.subject() == Change.Subject.LOCKED_NAMESPACE;
   }
 }

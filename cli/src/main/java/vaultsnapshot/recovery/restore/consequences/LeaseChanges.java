@@ -23,51 +23,58 @@ import vaultsnapshot.recovery.snapshot.leases.Leases;
 /**
  * What a restore does to tokens and leases.
  *
- * @param expiring the snapshot's tokens and leases that expire right after the restore, because
- *     their stored expiry time has passed or they belong to an expired token
- * @param orphaned the running cluster's tokens and leases that the snapshot doesn't have
- * @param revived the tokens that were revoked or used up since the snapshot, and become valid again
+ * @param expiringLeases the snapshot's tokens and leases that expire right after the restore,
+ *     because their stored expiry time has passed or they belong to an expired token
+ * @param orphanedLeases the running cluster's tokens and leases that the snapshot doesn't have
+ * @param revivedTokens the tokens that were revoked or used up since the snapshot, and become valid
+ *     again
  * @param revivedRootTokens the root tokens without a lease that become valid again
  */
 public record LeaseChanges(
-    List<Lease> expiring,
-    List<Lease> orphaned,
-    List<Lease> revived,
+    List<Lease> expiringLeases,
+    List<Lease> orphanedLeases,
+    List<Lease> revivedTokens,
     List<RootTokens.Token> revivedRootTokens) {
 
   /** Returns the changes that are known from the snapshot alone, without the current data. */
   static LeaseChanges fromSnapshotAlone(OpenSnapshot snapshot, Instant now) throws IOException {
-    Collection<Lease> all = read(snapshot).values();
-    Set<Lease> ending = endingAtOnce(snapshot, all, now);
+    Collection<Lease> allLeases = readLeasesById(snapshot).values();
+    Set<Lease> expiringOnRestore = findExpiringOnRestore(snapshot, allLeases, now);
     return new LeaseChanges(
-        all.stream().filter(ending::contains).toList(), List.of(), List.of(), List.of());
+        allLeases.stream().filter(expiringOnRestore::contains).toList(),
+        List.of(),
+        List.of(),
+        List.of());
   }
 
   static LeaseChanges between(OpenSnapshot snapshot, OpenSnapshot current, Instant now)
       throws IOException {
-    Map<String, Lease> unmatched = read(snapshot);
-    Set<Lease> ending = endingAtOnce(snapshot, unmatched.values(), now);
-    List<RootTokens.Token> rootTokens = revivedRootTokens(snapshot, current, unmatched.values());
-    List<Lease> expiring = new ArrayList<>();
-    List<Lease> forgotten = new ArrayList<>();
+    Map<String, Lease> unmatchedLeases = readLeasesById(snapshot);
+    Set<Lease> expiringOnRestore = findExpiringOnRestore(snapshot, unmatchedLeases.values(), now);
+    List<RootTokens.Token> rootTokens =
+        revivedRootTokens(snapshot, current, unmatchedLeases.values());
+    List<Lease> expiringLeases = new ArrayList<>();
+    List<Lease> orphanedLeases = new ArrayList<>();
     Leases.forEach(
         current,
         lease -> {
-          Lease old = unmatched.remove(lease.namespace() + lease.id());
-          if (old == null) {
-            forgotten.add(lease);
-          } else if (ending.contains(old) && !lease.expiresBy(now)) {
-            expiring.add(old);
+          Lease oldLease = unmatchedLeases.remove(lease.namespace() + lease.id());
+          if (oldLease == null) {
+            orphanedLeases.add(lease);
+          } else if (expiringOnRestore.contains(oldLease) && !lease.expiresBy(now)) {
+            expiringLeases.add(oldLease);
           }
         });
     // Only tokens become valid again. A dynamic secret's lease is restored too, but its database or
     // cloud user isn't.
-    List<Lease> revived =
-        unmatched.values().stream().filter(old -> old.isToken() && !ending.contains(old)).toList();
-    return new LeaseChanges(expiring, forgotten, revived, rootTokens);
+    List<Lease> revivedTokens =
+        unmatchedLeases.values().stream()
+            .filter(oldLease -> oldLease.isToken() && !expiringOnRestore.contains(oldLease))
+            .toList();
+    return new LeaseChanges(expiringLeases, orphanedLeases, revivedTokens, rootTokens);
   }
 
-  private static Map<String, Lease> read(OpenSnapshot snapshot) throws IOException {
+  private static Map<String, Lease> readLeasesById(OpenSnapshot snapshot) throws IOException {
     Map<String, Lease> leases = new LinkedHashMap<>();
     Leases.forEach(snapshot, lease -> leases.put(lease.namespace() + lease.id(), lease));
     return leases;
@@ -77,48 +84,52 @@ public record LeaseChanges(
    * Returns the leases that expire right after the restore. When a token expires, Vault also
    * revokes its child tokens and all their leases.
    */
-  private static Set<Lease> endingAtOnce(OpenSnapshot snapshot, Collection<Lease> all, Instant now)
-      throws IOException {
-    Deque<String> pending = new ArrayDeque<>();
-    all.stream()
+  private static Set<Lease> findExpiringOnRestore(
+      OpenSnapshot snapshot, Collection<Lease> allLeases, Instant now) throws IOException {
+    Deque<String> pendingIds = new ArrayDeque<>();
+    allLeases.stream()
         .filter(lease -> lease.isToken() && lease.expiresBy(now))
-        .forEach(token -> pending.add(lastIdSegment(token.id())));
-    Map<String, List<String>> owned = pending.isEmpty() ? Map.of() : ownedByTokens(snapshot);
-    Set<String> ended = new HashSet<>();
-    while (!pending.isEmpty()) {
-      String name = pending.remove();
-      if (ended.add(name)) {
-        pending.addAll(owned.getOrDefault(name, List.of()));
+        .forEach(token -> pendingIds.add(lastIdSegment(token.id())));
+    Map<String, List<String>> childIdsByToken =
+        pendingIds.isEmpty() ? Map.of() : readChildIdsByToken(snapshot);
+    Set<String> revokedIds = new HashSet<>();
+    while (!pendingIds.isEmpty()) {
+      String name = pendingIds.remove();
+      if (revokedIds.add(name)) {
+        pendingIds.addAll(childIdsByToken.getOrDefault(name, List.of()));
       }
     }
-    Set<Lease> ending = new HashSet<>();
-    all.stream()
-        .filter(lease -> lease.expiresBy(now) || ended.contains(lastIdSegment(lease.id())))
-        .forEach(ending::add);
-    return ending;
+    Set<Lease> expiringOnRestore = new HashSet<>();
+    allLeases.stream()
+        .filter(lease -> lease.expiresBy(now) || revokedIds.contains(lastIdSegment(lease.id())))
+        .forEach(expiringOnRestore::add);
+    return expiringOnRestore;
   }
 
   /**
    * Maps each token to its child tokens and leases. All are identified by the last segment of their
    * storage keys.
    */
-  private static Map<String, List<String>> ownedByTokens(OpenSnapshot snapshot) throws IOException {
-    List<String> indexes = new ArrayList<>();
-    for (String path : snapshot.readableNamespaces()) {
+  private static Map<String, List<String>> readChildIdsByToken(OpenSnapshot snapshot)
+      throws IOException {
+    List<String> indexPrefixes = new ArrayList<>();
+    for (String path : snapshot.readableNamespacePaths()) {
       String prefix = snapshot.namespace(path).storagePrefix();
-      indexes.addAll(List.of(prefix + "sys/token/parent/", prefix + "sys/expire/token/"));
+      indexPrefixes.addAll(List.of(prefix + "sys/token/parent/", prefix + "sys/expire/token/"));
     }
-    Map<String, List<String>> owned = new HashMap<>();
+    Map<String, List<String>> childIdsByToken = new HashMap<>();
     snapshot.scan(
-        indexes,
+        indexPrefixes,
         (key, content) -> {
           String owner = lastIdSegment(key.substring(0, key.lastIndexOf('/')));
           // In the index of a token's leases, the storage key has only a hash of the lease ID, so
           // read the ID from the record's content.
-          String member = key.contains("sys/expire/") ? new String(content.read(), UTF_8) : key;
-          owned.computeIfAbsent(owner, _ -> new ArrayList<>()).add(lastIdSegment(member));
+          String childId = key.contains("sys/expire/") ? new String(content.read(), UTF_8) : key;
+          childIdsByToken
+              .computeIfAbsent(owner, _ -> new ArrayList<>())
+              .add(lastIdSegment(childId));
         });
-    return owned;
+    return childIdsByToken;
   }
 
   /**
@@ -139,7 +150,7 @@ public record LeaseChanges(
       OpenSnapshot snapshot, OpenSnapshot current, Collection<Lease> leases) throws IOException {
     Map<String, RootTokens.Token> tokens = new HashMap<>(RootTokens.findAll(snapshot));
     leases.forEach(lease -> tokens.remove("sys/token/id/" + lastIdSegment(lease.id())));
-    tokens.keySet().removeAll(current.readAll(tokens.keySet()).keySet());
+    tokens.keySet().removeAll(current.readRecords(tokens.keySet()).keySet());
     return tokens.values().stream()
         .sorted(Comparator.comparing(RootTokens.Token::createdAt))
         .toList();

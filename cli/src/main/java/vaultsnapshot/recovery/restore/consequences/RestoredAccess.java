@@ -23,7 +23,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /** Describes how a restore changes access, by inverting the changes since the snapshot. */
 final class RestoredAccess {
-  private static final String REPLACED = "will be replaced by the snapshot's item of the same name";
+  private static final String REPLACED_DESCRIPTION =
+      "will be replaced by the snapshot's item of the same name";
 
   private final SnapshotMounts snapshot;
 
@@ -40,38 +41,43 @@ final class RestoredAccess {
    *
    * @param diff the changes from the snapshot to the target's current data
    */
-  static List<Consequences.AccessRow> of(
-      OpenSnapshot snapshot, OpenSnapshot current, SnapshotDiff diff, List<SecretId> secretIds)
+  static List<Consequences.AccessRow> describeChanges(
+      OpenSnapshot snapshot,
+      OpenSnapshot current,
+      SnapshotDiff diff,
+      List<SecretId> revivedSecretIds)
       throws IOException, InterruptedException {
-    SnapshotMounts old = new SnapshotMounts(snapshot);
-    SnapshotMounts now = new SnapshotMounts(current);
+    SnapshotMounts oldMounts = new SnapshotMounts(snapshot);
+    SnapshotMounts currentMounts = new SnapshotMounts(current);
     List<ChangedItem> items =
         diff.items().stream()
             .sorted(Comparator.comparing((ChangedItem item) -> item.change().kind()).reversed())
             .toList();
-    Map<FullPath, AccessChange> access =
-        AccessChanges.of(
+    Map<FullPath, AccessChange> accessChanges =
+        AccessChanges.findByPath(
             items.stream().map(item -> new FullPath(item.change().path())).toList(),
-            List.of(old, now),
-            namespace -> PolicyHolders.countIn(now, namespace),
-            secretIds);
-    RestoredAccess restored = new RestoredAccess(old);
-    Map<String, List<String>> steps = new HashMap<>();
+            List.of(oldMounts, currentMounts),
+            namespace -> PolicyHolders.countIn(currentMounts, namespace),
+            revivedSecretIds);
+    RestoredAccess describer = new RestoredAccess(oldMounts);
+    Map<String, List<String>> descriptions = new HashMap<>();
     for (ChangedItem item : items) {
-      if (access.containsKey(new FullPath(item.change().path()))) {
-        List<String> ofPath = steps.computeIfAbsent(item.change().path(), _ -> new ArrayList<>());
+      if (accessChanges.containsKey(new FullPath(item.change().path()))) {
+        List<String> pathDescriptions =
+            descriptions.computeIfAbsent(item.change().path(), _ -> new ArrayList<>());
         // The diff lists a recreated mount as both deleted and added. Don't report "will be
         // removed" for a path that is already reported as replaced.
-        if (item.change().kind() != Change.Kind.ADDED || !ofPath.contains(REPLACED)) {
-          ofPath.addAll(restored.describe(item));
+        if (item.change().kind() != Change.Kind.ADDED
+            || !pathDescriptions.contains(REPLACED_DESCRIPTION)) {
+          pathDescriptions.addAll(describer.describe(item));
         }
       }
     }
-    return access.entrySet().stream()
+    return accessChanges.entrySet().stream()
         .map(each ->
             new Consequences.AccessRow(
                 each.getKey(),
-                steps.getOrDefault(each.getKey().text(), List.of()),
+                descriptions.getOrDefault(each.getKey().text(), List.of()),
                 each.getValue()))
         .toList();
   }
@@ -87,50 +93,51 @@ final class RestoredAccess {
               ? "will no longer be revoked"
               : "will be removed");
     }
-    List<String> steps = new ArrayList<>();
+    List<String> descriptions = new ArrayList<>();
     if (change.kind() == Change.Kind.DELETED || change.createdAgain()) {
-      steps.add(change.createdAgain() ? REPLACED : "will be recreated");
+      descriptions.add(change.createdAgain() ? REPLACED_DESCRIPTION : "will be recreated");
       if (item.parsedKey().type().form() == RecordType.Form.IDENTITIES) {
-        steps.addAll(linksOf(item));
-        return steps;
+        descriptions.addAll(describeLinks(item));
+        return descriptions;
       }
     }
-    change.fields().forEach(field -> steps.add(field.reversed().describe()));
-    return steps;
+    change.fields().forEach(field -> descriptions.add(field.reversed().describe()));
+    return descriptions;
   }
 
   /**
    * Lists the policies, members and groups of a recreated entity or group. The diff has no fields
    * for a deleted identity, so they are read from the snapshot.
    */
-  private List<String> linksOf(ChangedItem item) throws IOException {
+  private List<String> describeLinks(ChangedItem item) throws IOException {
     String prefix = item.parsedKey().mountStoragePrefix();
     IdentityStore store =
         identities.containsKey(prefix)
             ? identities.get(prefix)
             : IdentityStore.read(snapshot.snapshot(), prefix);
     identities.put(prefix, store);
-    List<String> steps = new ArrayList<>();
+    List<String> descriptions = new ArrayList<>();
     for (Identity identity : item.ids().stream().flatMap(id -> store.get(id).stream()).toList()) {
-      Map<Boolean, List<String>> linked =
-          store.linkedTo(identity).stream()
+      Map<Boolean, List<String>> namesByIsParent =
+          store.directlyRelatedTo(identity).stream()
               .collect(
                   Collectors.partitioningBy(
-                      other -> identity.isEntity() || identity.parents().contains(other.id()),
+                      other -> identity.isEntity() || identity.parentIds().contains(other.id()),
                       Collectors.mapping(Identity::name, Collectors.toList())));
-      addList(steps, "policies", identity.policies());
-      addList(steps, "members", linked.getOrDefault(false, List.of()));
-      addList(
-          steps,
+      addFieldIfNotEmpty(descriptions, "policies", identity.policies());
+      addFieldIfNotEmpty(descriptions, "members", namesByIsParent.getOrDefault(false, List.of()));
+      addFieldIfNotEmpty(
+          descriptions,
           identity.isEntity() ? "groups" : "parent_groups",
-          linked.getOrDefault(true, List.of()));
+          namesByIsParent.getOrDefault(true, List.of()));
     }
-    return steps;
+    return descriptions;
   }
 
-  private static void addList(List<String> steps, String field, List<String> names) {
+  private static void addFieldIfNotEmpty(
+      List<String> descriptions, String field, List<String> names) {
     if (!names.isEmpty()) {
-      steps.add(field + " +" + String.join(" +", names));
+      descriptions.add(field + " +" + String.join(" +", names));
     }
   }
 }

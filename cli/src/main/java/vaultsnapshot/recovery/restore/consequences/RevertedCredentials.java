@@ -58,7 +58,7 @@ public record RevertedCredentials(
   static RevertedCredentials between(
       ExternallyUsedSecrets snapshot, ExternallyUsedSecrets current, Instant now) {
     List<LostKey> keys = new ArrayList<>();
-    current.keys().forEach((id, key) -> lost(id, key, snapshot).ifPresent(keys::add));
+    current.keys().forEach((id, key) -> findLostKey(id, key, snapshot).ifPresent(keys::add));
     keys.sort(Comparator.comparing(LostKey::path));
     List<String> passwords = new ArrayList<>();
     current
@@ -66,7 +66,7 @@ public record RevertedCredentials(
         .forEach((id, password) -> {
           Password old = snapshot.passwords().get(id);
           // Leave out a role that is due for rotation, because it gets a new password anyway.
-          if (old != null && !old.isDue(now) && revertsToOlderPassword(old, password)) {
+          if (old != null && !old.needsRotation(now) && revertsToOlderPassword(old, password)) {
             passwords.add(password.path());
           }
         });
@@ -74,22 +74,26 @@ public record RevertedCredentials(
         keys, passwords.stream().sorted().distinct().toList(), overdueRoles(snapshot, now));
   }
 
-  private static Optional<LostKey> lost(String id, StoredKey key, ExternallyUsedSecrets snapshot) {
+  private static Optional<LostKey> findLostKey(
+      String id, StoredKey key, ExternallyUsedSecrets snapshot) {
     StoredKey old = snapshot.keys().get(id);
 
     if (old == null) {
-      boolean mountStays = snapshot.mounts().contains(key.parsedKey().mountStoragePrefix());
-      List<String> missing = missingNamespaces(key.parsedKey().namespace(), snapshot);
+      boolean snapshotHasMount =
+          snapshot.mountStoragePrefixes().contains(key.parsedKey().mountStoragePrefix());
+      List<String> absentNamespaces = missingNamespaces(key.parsedKey().namespace(), snapshot);
       return Optional.of(
           new LostKey(
               key.path(),
               List.of(),
-              mountStays ? key.path() : key.parsedKey().mountPath(),
-              missing,
-              missing.isEmpty() ? Repair.SAFE : Repair.IN_NEW_NAMESPACE));
+              snapshotHasMount ? key.path() : key.parsedKey().mountPath(),
+              absentNamespaces,
+              absentNamespaces.isEmpty() ? Repair.SAFE : Repair.IN_NEW_NAMESPACE));
     }
     List<Long> versions =
-        key.versions().keySet().stream().filter(version -> !has(old, key, version)).toList();
+        key.versions().keySet().stream()
+            .filter(version -> !hasSameVersion(old, key, version))
+            .toList();
     if (versions.isEmpty()) {
       return Optional.empty();
     }
@@ -97,7 +101,7 @@ public record RevertedCredentials(
       return Optional.of(new LostKey(key.path(), List.of(), key.path(), List.of(), Repair.SAFE));
     }
     boolean replacesVersions =
-        key.trimmedBelow() > old.trimmedBelow()
+        key.oldestVersion() > old.oldestVersion()
             || versions.stream().anyMatch(old.versions()::containsKey);
     return Optional.of(
         new LostKey(
@@ -109,12 +113,12 @@ public record RevertedCredentials(
   }
 
   private static List<String> missingNamespaces(String namespace, ExternallyUsedSecrets snapshot) {
-    List<String> missing = new ArrayList<>();
+    List<String> absentNamespaces = new ArrayList<>();
     for (int end = namespace.indexOf('/'); end > 0; end = namespace.indexOf('/', end + 1)) {
-      missing.add(namespace.substring(0, end));
+      absentNamespaces.add(namespace.substring(0, end));
     }
-    missing.removeAll(snapshot.namespaces());
-    return missing;
+    absentNamespaces.removeAll(snapshot.namespaces());
+    return absentNamespaces;
   }
 
   /**
@@ -122,11 +126,11 @@ public record RevertedCredentials(
    * Versions below {@code min_decryption_version} are stored only in the transit key's archive,
    * which isn't read, so they are assumed to match.
    */
-  private static boolean has(StoredKey old, StoredKey key, long version) {
-    String stored = old.versions().get(version);
-    return stored == null
+  private static boolean hasSameVersion(StoredKey old, StoredKey key, long version) {
+    String oldFingerprint = old.versions().get(version);
+    return oldFingerprint == null
         ? old.versions().higherKey(version) != null
-        : stored.equals(key.versions().get(version));
+        : oldFingerprint.equals(key.versions().get(version));
   }
 
   /**
@@ -134,14 +138,16 @@ public record RevertedCredentials(
    * restore, the snapshot has the newer password instead.
    */
   private static boolean revertsToOlderPassword(Password old, Password current) {
-    boolean isNewer =
-        old.rotatedAt().flatMap(then -> current.rotatedAt().map(then::isAfter)).orElse(false);
-    return !old.hash().equals(current.hash()) && !isNewer;
+    boolean isSnapshotNewer =
+        old.rotatedAt()
+            .flatMap(oldRotation -> current.rotatedAt().map(oldRotation::isAfter))
+            .orElse(false);
+    return !old.hash().equals(current.hash()) && !isSnapshotNewer;
   }
 
   private static List<String> overdueRoles(ExternallyUsedSecrets snapshot, Instant now) {
     return snapshot.passwords().values().stream()
-        .filter(password -> password.isDue(now))
+        .filter(password -> password.needsRotation(now))
         .map(Password::path)
         .sorted()
         .toList();

@@ -24,43 +24,52 @@ import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 /**
  * What a restore does to the secret IDs of AppRoles.
  *
- * @param revived the secret IDs that were destroyed or used up since the snapshot, and become valid
- *     again
+ * @param revivedIds the secret IDs that were destroyed or used up since the snapshot, and become
+ *     valid again
  * @param rolesNeedingNewIds the paths of the roles whose clients may need a new secret ID for their
  *     next login, because the role's secret IDs have a use limit, or some were created after the
  *     snapshot
  * @param hasRoles whether the snapshot has any AppRole
  */
 public record SecretIdChanges(
-    List<SecretId> revived, NavigableSet<String> rolesNeedingNewIds, boolean hasRoles) {
+    List<SecretId> revivedIds, NavigableSet<String> rolesNeedingNewIds, boolean hasRoles) {
   /**
    * The AppRoles and secret IDs in one snapshot.
    *
-   * @param roles the paths of the roles, by the storage prefix of their secret IDs
-   * @param valid the storage keys of the secret IDs that haven't expired
+   * @param rolesBySecretIdPrefix the paths of the roles, by the storage prefix of their secret IDs
+   * @param validSecretIdKeys the storage keys of the secret IDs that haven't expired
    */
-  private record Stored(Map<String, String> roles, Set<String> limitedRoles, Set<String> valid) {
+  private record AppRoleIndex(
+      Map<String, String> rolesBySecretIdPrefix,
+      Set<String> rolesWithUseLimit,
+      Set<String> validSecretIdKeys) {
     Optional<String> roleOf(String key) {
-      return Optional.ofNullable(roles.get(key.substring(0, key.lastIndexOf('/') + 1)));
+      return Optional.ofNullable(
+          rolesBySecretIdPrefix.get(key.substring(0, key.lastIndexOf('/') + 1)));
     }
   }
 
   static SecretIdChanges of(OpenSnapshot snapshot, Optional<OpenSnapshot> current, Instant now)
       throws IOException {
-    Stored old = read(snapshot, now);
+    AppRoleIndex oldAppRoles = read(snapshot, now);
     SecretIdChanges result =
         new SecretIdChanges(
-            new ArrayList<>(), new TreeSet<>(old.limitedRoles()), !old.roles().isEmpty());
+            new ArrayList<>(),
+            new TreeSet<>(oldAppRoles.rolesWithUseLimit()),
+            !oldAppRoles.rolesBySecretIdPrefix().isEmpty());
     if (current.isPresent()) {
-      Set<String> valid = read(current.get(), now).valid();
+      Set<String> currentValidKeys = read(current.get(), now).validSecretIdKeys();
       result
-          .revived()
+          .revivedIds()
           .addAll(
               SecretId.readAll(
-                  snapshot, secretIdPrefixesIn(snapshot), key -> !valid.contains(key), now));
-      valid.stream()
-          .filter(key -> !old.valid().contains(key))
-          .flatMap(key -> old.roleOf(key).stream())
+                  snapshot,
+                  secretIdPrefixesIn(snapshot),
+                  key -> !currentValidKeys.contains(key),
+                  now));
+      currentValidKeys.stream()
+          .filter(key -> !oldAppRoles.validSecretIdKeys().contains(key))
+          .flatMap(key -> oldAppRoles.roleOf(key).stream())
           .forEach(result.rolesNeedingNewIds()::add);
     }
     return result;
@@ -74,8 +83,8 @@ public record SecretIdChanges(
         .toList();
   }
 
-  private static Stored read(OpenSnapshot snapshot, Instant now) throws IOException {
-    Stored stored = new Stored(new HashMap<>(), new HashSet<>(), new HashSet<>());
+  private static AppRoleIndex read(OpenSnapshot snapshot, Instant now) throws IOException {
+    AppRoleIndex appRoles = new AppRoleIndex(new HashMap<>(), new HashSet<>(), new HashSet<>());
     StorageKeyParser keyParser = new StorageKeyParser(snapshot);
     snapshot.scan(
         secretIdPrefixesIn(snapshot),
@@ -84,16 +93,17 @@ public record SecretIdChanges(
           Form form = parsedKey.type().form();
           if (form == Form.APP_ROLE) {
             ItemPart role = RecordReader.read(parsedKey, content.read(), now).getFirst();
-            role.secretIdPrefix().ifPresent(prefix -> stored.roles().put(prefix, role.path()));
+            role.secretIdPrefix()
+                .ifPresent(prefix -> appRoles.rolesBySecretIdPrefix().put(prefix, role.path()));
             if (Json.wholeNumber(role.fields(), "secret_id_num_uses").orElse(0L) > 0) {
-              stored.limitedRoles().add(role.path());
+              appRoles.rolesWithUseLimit().add(role.path());
             }
           } else if (form == Form.SECRET_ID
               && !SecretId.hasExpired(
                   RecordReader.read(parsedKey, content.read(), now).getFirst(), now)) {
-            stored.valid().add(key);
+            appRoles.validSecretIdKeys().add(key);
           }
         });
-    return stored;
+    return appRoles;
   }
 }

@@ -26,13 +26,15 @@ public final class AutopilotTickGuard {
    * The normal safety margins before and after a tick, in which autopilot's stop must not fall. The
    * margin before the tick is larger, because the network and the server can only delay the stop.
    */
-  private static final Margins WIDE = new Margins(Duration.ofMillis(600), Duration.ofMillis(100));
+  private static final Margins WIDE_MARGINS =
+      new Margins(Duration.ofMillis(600), Duration.ofMillis(100));
 
   /**
    * The safety margins around a tick when the last bytes are sent right after the wait. They allow
    * only for a short transfer, and for the 0.1 s by which the observed tick time can be late.
    */
-  private static final Margins NARROW = new Margins(Duration.ofMillis(400), Duration.ofMillis(50));
+  private static final Margins NARROW_MARGINS =
+      new Margins(Duration.ofMillis(400), Duration.ofMillis(50));
 
   /**
    * The most that network latency may add to the margin before a tick. However slow the network is,
@@ -40,9 +42,9 @@ public final class AutopilotTickGuard {
    */
   private static final Duration MAX_LATENCY = Duration.ofMillis(1_200);
 
-  private final Optional<Instant> tick;
-  private final NetworkSpeed network;
-  private final PollingClock polling;
+  private final Optional<Instant> observedTick;
+  private final NetworkSpeed networkSpeed;
+  private final PollingClock pollingClock;
 
   private record Margins(Duration before, Duration after) {
     Margins widenedBy(Duration latency) {
@@ -50,56 +52,58 @@ public final class AutopilotTickGuard {
     }
   }
 
-  private AutopilotTickGuard(Optional<Instant> tick, NetworkSpeed network, PollingClock polling) {
-    this.network = network;
-    this.tick = tick;
-    this.polling = polling;
+  private AutopilotTickGuard(
+      Optional<Instant> observedTick, NetworkSpeed networkSpeed, PollingClock pollingClock) {
+    this.networkSpeed = networkSpeed;
+    this.observedTick = observedTick;
+    this.pollingClock = pollingClock;
   }
 
   /**
    * Observes when autopilot ticks, and returns a guard for that timing. If the observation fails,
-   * this calls {@code warn} and returns a guard that never waits.
+   * this calls {@code onObservationFailed} and returns a guard that never waits.
    */
   public static AutopilotTickGuard observe(
       VaultSession cluster,
       TargetCluster target,
-      NetworkSpeed network,
-      Runnable warn,
-      PollingClock polling)
+      NetworkSpeed networkSpeed,
+      Runnable onObservationFailed,
+      PollingClock pollingClock)
       throws IOException, InterruptedException {
     if (target.isOpenBao()) {
-      return new AutopilotTickGuard(Optional.empty(), network, polling);
+      return new AutopilotTickGuard(Optional.empty(), networkSpeed, pollingClock);
     }
-    Optional<Instant> tick =
-        new AutopilotTick(ActiveNodeRoute.pinForRestore(cluster, target), polling).observe();
-    if (tick.isEmpty()) {
-      warn.run();
+    Optional<Instant> observedTick =
+        new AutopilotTick(ActiveNodeRoute.pinForRestore(cluster, target), pollingClock)
+            .observeTickTime();
+    if (observedTick.isEmpty()) {
+      onObservationFailed.run();
     }
-    return new AutopilotTickGuard(tick, network, polling);
+    return new AutopilotTickGuard(observedTick, networkSpeed, pollingClock);
   }
 
   /**
    * Waits until it is safe to send the last bytes, which takes at most 0.7 s on a fast network. The
    * caller can still make a few requests before it sends them.
    */
-  public void await() throws InterruptedException {
+  public void awaitSafeMoment() throws InterruptedException {
     // Allow for five round trips: two for observing the tick and sending the last bytes, and three
     // for the checks that a pause makes in between.
-    Duration delay = delay(WIDE.widenedBy(network.roundTrips(5)));
+    Duration delay = delayUntilSafe(WIDE_MARGINS.widenedBy(networkSpeed.timeForRoundTrips(5)));
     if (delay.isPositive()) {
-      polling.sleeper().sleep(delay);
+      pollingClock.sleeper().sleep(delay);
     }
   }
 
   /**
-   * Waits until it is safe to send the last bytes. Unlike after {@link #await}, the caller must
-   * then send them at once. Doesn't wait at all if the wait would exceed the limit, because a
-   * shorter wait would only move autopilot's stop closer to the tick.
+   * Waits until it is safe to send the last bytes. Unlike after {@link #awaitSafeMoment}, the
+   * caller must then send them at once. Doesn't wait at all if the wait would exceed the limit,
+   * because a shorter wait would only move autopilot's stop closer to the tick.
    */
-  public void awaitWithin(Duration limit) throws InterruptedException {
-    Duration delay = delay(NARROW.widenedBy(network.roundTrips(2)));
+  public void awaitSafeMomentIfWithin(Duration limit) throws InterruptedException {
+    Duration delay = delayUntilSafe(NARROW_MARGINS.widenedBy(networkSpeed.timeForRoundTrips(2)));
     if (delay.isPositive() && delay.compareTo(limit) <= 0) {
-      polling.sleeper().sleep(delay);
+      pollingClock.sleeper().sleep(delay);
     }
   }
 
@@ -107,15 +111,16 @@ public final class AutopilotTickGuard {
    * Returns how long to wait until autopilot's stop would fall outside the margins around a tick.
    * The result is zero or negative if no wait is needed.
    */
-  private Duration delay(Margins margins) {
-    if (tick.isEmpty()) {
+  private Duration delayUntilSafe(Margins margins) {
+    if (observedTick.isEmpty()) {
       return Duration.ZERO;
     }
-    Instant stop = polling.clock().instant().plus(STOP_DELAY);
-    long sinceMargin = Duration.between(tick.get().minus(margins.before()), stop).toMillis();
+    Instant stopTime = pollingClock.clock().instant().plus(STOP_DELAY);
+    long millisSinceMarginStart =
+        Duration.between(observedTick.get().minus(margins.before()), stopTime).toMillis();
     return margins
         .before()
         .plus(margins.after())
-        .minusMillis(Math.floorMod(sinceMargin, AutopilotTick.PERIOD.toMillis()));
+        .minusMillis(Math.floorMod(millisSinceMarginStart, AutopilotTick.PERIOD.toMillis()));
   }
 }

@@ -19,7 +19,7 @@ final class NodeUnsealer {
   private final TargetCluster target;
 
   /** The unsealed nodes. They have reloaded all data, and need no restart. */
-  private final Set<URI> unsealed = new HashSet<>();
+  private final Set<URI> unsealedNodes = new HashSet<>();
 
   /**
    * Creates an unsealer for one restore.
@@ -36,7 +36,7 @@ final class NodeUnsealer {
    * share doesn't count, because a load balancer's response doesn't show which node was unsealed.
    */
   boolean isKnownAsUnsealed(URI node) {
-    return unsealed.contains(node) && Collections.frequency(target.addresses(), node) == 1;
+    return unsealedNodes.contains(node) && Collections.frequency(target.addresses(), node) == 1;
   }
 
   /**
@@ -44,17 +44,17 @@ final class NodeUnsealer {
    * unsealed by now.
    */
   boolean unsealNodes(List<byte[]> keys) throws IOException, InterruptedException {
-    boolean complete = true;
+    boolean areAllUnsealed = true;
     for (URI address : target.addresses()) {
-      URI node = address.equals(target.address()) ? cluster.node().address() : address;
+      URI node = address.equals(target.advertisedAddress()) ? cluster.node().address() : address;
       if (cluster.vault().isTrusted(node)) {
         if (unsealIfSealed(node, keys)) {
-          unsealed.add(address);
+          unsealedNodes.add(address);
         }
-        complete &= unsealed.contains(address);
+        areAllUnsealed &= unsealedNodes.contains(address);
       }
     }
-    return complete;
+    return areAllUnsealed;
   }
 
   private boolean unsealIfSealed(URI node, List<byte[]> keys)
@@ -68,7 +68,7 @@ final class NodeUnsealer {
             .unseal(node, new Secret(Base64.getEncoder().encodeToString(key)));
       }
       return true;
-    } catch (VaultException silent) {
+    } catch (VaultException nodeUnavailable) {
       // Skip a node that fails. The other nodes may be enough for a quorum, and the result lists
       // the nodes that weren't unsealed.
       return false;

@@ -60,15 +60,15 @@ public final class Restore {
   private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(1);
 
   /** The caller's session. In a pause, it is pinned to the node that must receive the snapshot. */
-  private final VaultSession givenSession;
+  private final VaultSession callerSession;
 
   /** The same session without a pin, because another node can be active after the restore. */
   private final VaultSession cluster;
 
   private final TargetCluster target;
-  private final NetworkSpeed network;
+  private final NetworkSpeed networkSpeed;
   private final Consumer<RestoreStage> progress;
-  private final PollingClock polling;
+  private final PollingClock pollingClock;
   private final NodeUnsealer unsealer;
   private final RestoreErrors errors;
   private final RestoreMarker marker = new RestoreMarker();
@@ -83,32 +83,32 @@ public final class Restore {
   private Optional<Instant> refusingSince = Optional.empty();
 
   /** The API address of the node that receives the snapshot, unless its listener redacts it. */
-  private Optional<String> receiver = Optional.empty();
+  private Optional<String> receivingNodeAddress = Optional.empty();
 
   /** The node that is active, as far as it is known. */
-  private ActiveNode active;
+  private ActiveNode activeNode;
 
   /** Prepares the restore and changes nothing. */
   public Restore(
       VaultSession cluster,
       TargetCluster target,
-      NetworkSpeed network,
+      NetworkSpeed networkSpeed,
       Consumer<RestoreStage> progress,
-      PollingClock polling) {
-    this.givenSession = cluster;
+      PollingClock pollingClock) {
+    this.callerSession = cluster;
     this.cluster = SessionPinning.unpinned(cluster);
-    this.network = network;
+    this.networkSpeed = networkSpeed;
     this.target = target;
     this.progress = progress;
-    this.polling = polling;
+    this.pollingClock = pollingClock;
     this.unsealer = new NodeUnsealer(this.cluster, target);
     this.errors = new RestoreErrors(target);
-    this.active = cluster.node();
+    this.activeNode = cluster.node();
   }
 
   /** Returns a session with the node that was most recently seen to be active. */
   public VaultSession session() {
-    return cluster.withActiveNode(active);
+    return cluster.withActiveNode(activeNode);
   }
 
   /**
@@ -131,27 +131,28 @@ public final class Restore {
    * node that has the previous keys.
    */
   public List<URI> nodesToRestart() {
-    return target.standbys().isEmpty()
+    return target.standbyAddresses().isEmpty()
         ? List.of()
         : target.addresses().stream().filter(node -> !unsealer.isKnownAsUnsealed(node)).toList();
   }
 
   /**
    * Sends the snapshot, and waits until the node has applied it or has sealed itself. Afterwards,
-   * call {@link #unseal} or {@link #requireActiveNodeIfSelfSealed}.
+   * call {@link #unsealIfSelfSealed} or {@link #requireActiveNodeIfSelfSealed}.
    *
    * @param force whether to use {@code snapshot-force}, so that the node accepts a snapshot that
    *     its seal can't decrypt
-   * @param beforeEnd a callback that runs on another thread before the last bytes are sent. If it
-   *     fails, nothing is restored
+   * @param beforeLastBytes a callback that runs on another thread before the last bytes are sent.
+   *     If it fails, nothing is restored
    * @throws UnclearChangeException if the upload failed, but a node may have restored the snapshot
    */
-  public void apply(Task<InputStream> snapshot, long sizeBytes, boolean force, IoRunnable beforeEnd)
+  public void apply(
+      Task<InputStream> archiveOpener, long sizeBytes, boolean force, IoRunnable beforeLastBytes)
       throws IOException, InterruptedException {
     progress.accept(RestoreStage.SENDING);
-    VaultSession uploadSession = ActiveNodeRoute.pinForRestore(givenSession, target);
+    VaultSession uploadSession = ActiveNodeRoute.pinForRestore(callerSession, target);
     uploadSession.vault().requireStillActive(cluster.node());
-    receiver = readLeaderAddress();
+    receivingNodeAddress = readLeaderAddress();
 
     // A forced restore can leave a Shamir node sealed, and then the marker can't be read. So wait
     // for the seal instead, and use the marker only to confirm a refusal.
@@ -162,12 +163,12 @@ public final class Restore {
       marker.write(uploadSession);
     }
 
-    new SnapshotUpload(uploadSession, target, network, polling, marker, effect)
-        .run(cluster, snapshot, sizeBytes, force, beforeEnd);
+    new SnapshotUpload(uploadSession, target, networkSpeed, pollingClock, marker, effect)
+        .run(cluster, archiveOpener, sizeBytes, force, beforeLastBytes);
 
     progress.accept(RestoreStage.APPLYING);
-    Instant latestStart = polling.clock().instant().plus(START_TIMEOUT);
-    awaitCompletion(waitsForSeal ? this::pollSeal : () -> pollMarkerAndSeal(latestStart));
+    Instant startDeadline = pollingClock.clock().instant().plus(START_TIMEOUT);
+    awaitCompletion(waitsForSeal ? this::pollSeal : () -> pollMarkerAndSeal(startDeadline));
   }
 
   /**
@@ -175,13 +176,13 @@ public final class Restore {
    * the error sends the user to the node's log.
    */
   private void awaitCompletion(Task<Boolean> hasFinished) throws IOException, InterruptedException {
-    if (polling.pollUntil(USUAL_DURATION, hasFinished)) {
+    if (pollingClock.pollUntil(USUAL_DURATION, hasFinished)) {
       return;
     }
     progress.accept(RestoreStage.STILL_APPLYING);
-    if (!polling.pollUntil(COMPLETION_TIMEOUT.minus(USUAL_DURATION), hasFinished)) {
+    if (!pollingClock.pollUntil(COMPLETION_TIMEOUT.minus(USUAL_DURATION), hasFinished)) {
       effect.set(RestoreEffect.UNCLEAR);
-      throw errors.notAppliedWithin(COMPLETION_TIMEOUT);
+      throw errors.applyTimeoutError(COMPLETION_TIMEOUT);
     }
   }
 
@@ -196,13 +197,14 @@ public final class Restore {
    * checks whichever node is active now, because the receiving node can fail and another one take
    * over.
    *
-   * @param latestStart the time from which the cluster's old data means a failure
+   * @param startDeadline the time from which the cluster's old data means a failure
    */
-  private boolean pollMarkerAndSeal(Instant latestStart) throws IOException, InterruptedException {
-    boolean isLate = polling.clock().instant().isAfter(latestStart);
+  private boolean pollMarkerAndSeal(Instant startDeadline)
+      throws IOException, InterruptedException {
+    boolean isPastStartDeadline = pollingClock.clock().instant().isAfter(startDeadline);
     try {
       boolean isMarkerGone =
-          !isSealed(cluster.node().address()) && !marker.isPresent(shortTimeoutSession());
+          !isSealed(cluster.node().address()) && !marker.readIsPresent(shortTimeoutSession());
       // Check the seal status again, because the node can seal itself while the request for the
       // marker is pending.
       if (pollSeal()) {
@@ -215,7 +217,7 @@ public final class Restore {
     } catch (VaultException unavailable) {
       // The receiving node is busy or has failed, so ask the active one.
     }
-    return isLate ? requireNewDataOnActiveNode() : pollActiveNodeForNewData();
+    return isPastStartDeadline ? requireNewDataOnActiveNode() : pollActiveNodeForNewData();
   }
 
   /**
@@ -228,16 +230,19 @@ public final class Restore {
   private boolean pollActiveNodeForNewData() throws IOException, InterruptedException {
     // Find the active node again. Behind a load balancer, the previous response may have come from
     // a standby.
-    active = shortTimeoutSession().vault().findActiveNode(target.addresses());
+    activeNode = shortTimeoutSession().vault().findActiveNode(target.addresses());
     if (!pollMarkerOnActiveNode()) {
       effect.set(RestoreEffect.APPLIED);
       return true;
     }
     Optional<String> leader = readLeaderAddress();
-    boolean hasNewLeader = leader.isPresent() && receiver.isPresent() && !leader.equals(receiver);
+    boolean hasNewLeader =
+        leader.isPresent()
+            && receivingNodeAddress.isPresent()
+            && !leader.equals(receivingNodeAddress);
     if (hasNewLeader) {
       effect.set(RestoreEffect.UNCHANGED);
-      throw errors.failedBeforeReplicating(leader.get());
+      throw errors.notReplicatedError(leader.get());
     }
     return false;
   }
@@ -254,12 +259,12 @@ public final class Restore {
       return true;
     }
     effect.set(sealedItself ? RestoreEffect.UNCHANGED : RestoreEffect.UNCLEAR);
-    throw errors.stillServesOldData();
+    throw errors.stillServesOldDataError();
   }
 
   /** Returns the active node's own API address, which identifies it even behind a load balancer. */
   private Optional<String> readLeaderAddress() throws VaultException, InterruptedException {
-    return SystemApi.of(shortTimeoutSession().vault()).readLeaderAddress(active.address());
+    return SystemApi.of(shortTimeoutSession().vault()).readLeaderAddress(activeNode.address());
   }
 
   /**
@@ -269,19 +274,19 @@ public final class Restore {
    */
   private boolean pollMarkerOnActiveNode() throws IOException, InterruptedException {
     try {
-      return marker.isPresent(shortTimeoutSession().withActiveNode(active));
+      return marker.readIsPresent(shortTimeoutSession().withActiveNode(activeNode));
     } catch (VaultException failure) {
       if (failure.getCause() != null) {
         // The connection failed, as it does while a node applies the snapshot.
         throw failure;
       }
-      Instant now = polling.clock().instant();
+      Instant now = pollingClock.clock().instant();
       refusingSince = refusingSince.or(() -> Optional.of(now));
       if (now.isBefore(refusingSince.orElseThrow().plus(START_TIMEOUT))) {
         throw failure;
       }
       effect.set(RestoreEffect.UNCLEAR);
-      throw errors.rejectsRequests(failure);
+      throw errors.rejectsRequestsError(failure);
     }
   }
 
@@ -303,12 +308,12 @@ public final class Restore {
    *
    * @param keys the cluster's unseal keys; empty if the user didn't enter them
    */
-  public void unseal(List<byte[]> keys) throws IOException, InterruptedException {
+  public void unsealIfSelfSealed(List<byte[]> keys) throws IOException, InterruptedException {
     if (!sealedItself || !target.seal().isShamir() || keys.isEmpty()) {
       requireActiveNodeIfSelfSealed();
       return;
     }
-    polling.pollUntil(SEALING_TIMEOUT, () -> unsealer.unsealNodes(keys));
+    pollingClock.pollUntil(SEALING_TIMEOUT, () -> unsealer.unsealNodes(keys));
     Task<Boolean> hasNewData =
         () -> {
           // Keep unsealing while waiting: a busy standby seals itself late, and without it there
@@ -316,8 +321,8 @@ public final class Restore {
           unsealer.unsealNodes(keys);
           return requireNewDataOnActiveNode();
         };
-    if (!polling.pollUntil(ELECTION_TIMEOUT, hasNewData)) {
-      throw errors.noActiveNodeAfterUnsealing();
+    if (!pollingClock.pollUntil(ELECTION_TIMEOUT, hasNewData)) {
+      throw errors.noActiveNodeError();
     }
   }
 
@@ -331,10 +336,10 @@ public final class Restore {
       return;
     }
     effect.set(RestoreEffect.UNCLEAR);
-    if (!target.standbys().isEmpty()
-        && polling.pollUntil(ELECTION_TIMEOUT, this::requireNewDataOnActiveNode)) {
+    if (!target.standbyAddresses().isEmpty()
+        && pollingClock.pollUntil(ELECTION_TIMEOUT, this::requireNewDataOnActiveNode)) {
       return;
     }
-    throw errors.sealedWithoutSuccessor();
+    throw errors.selfSealedError();
   }
 }

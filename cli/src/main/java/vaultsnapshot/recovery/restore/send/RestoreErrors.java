@@ -8,31 +8,31 @@ import vaultsnapshot.recovery.cluster.TargetCluster;
 
 /** The errors for a restore that has gone wrong after a node accepted the snapshot. */
 record RestoreErrors(TargetCluster target) {
-  private static final String FULL_DISK = "a full disk ('no space left on device')";
+  private static final String FULL_DISK_CAUSE = "a full disk ('no space left on device')";
 
-  ExplainedException notAppliedWithin(Duration timeout) {
+  ExplainedException applyTimeoutError(Duration timeout) {
     return new ExplainedException(
         "The node accepted the snapshot but didn't apply it within %s minutes. To find the cause in the node's log, see docs/outage/restore-hangs.md"
             .formatted(timeout.toMinutes()));
   }
 
-  ExplainedException failedBeforeReplicating(String newLeader) {
+  ExplainedException notReplicatedError(String newLeader) {
     return new ExplainedException(
         "%s failed before it replicated the snapshot. %s The cluster still has its old data, and %s is active now.%s"
             .formatted(
-                target.address(),
-                logAdvice(FULL_DISK),
+                target.advertisedAddress(),
+                logAdvice(FULL_DISK_CAUSE),
                 Printable.escapeLine(newLeader),
                 catchUpAdvice()));
   }
 
-  ExplainedException stillServesOldData() {
+  ExplainedException stillServesOldDataError() {
     return new ExplainedException(
         "%s accepted the snapshot, but the cluster is still serving its old data. %s%s"
-            .formatted(target.address(), logAdvice(FULL_DISK), catchUpAdvice()));
+            .formatted(target.advertisedAddress(), logAdvice(FULL_DISK_CAUSE), catchUpAdvice()));
   }
 
-  ExplainedException rejectsRequests(VaultException failure) {
+  ExplainedException rejectsRequestsError(VaultException failure) {
     return new ExplainedException(
         ("The node is active, but rejects requests: %s. This happens when Vault can't"
                 + " write to any audit device, for example because the log collector is down. Fix"
@@ -41,25 +41,25 @@ record RestoreErrors(TargetCluster target) {
         failure);
   }
 
-  ExplainedException noActiveNodeAfterUnsealing() {
+  ExplainedException noActiveNodeError() {
     return new ExplainedException(
         "%s accepted the snapshot, but no node is active yet. Once its log shows that the snapshot is applied, restart the nodes, and unseal them with the unseal keys that this cluster had before the restore. If that doesn't help, check their logs for the cause, such as an audit device that can't write its file."
-            .formatted(target.address()));
+            .formatted(target.advertisedAddress()));
   }
 
-  ExplainedException sealedWithoutSuccessor() {
-    String advice = logAdvice("a failed audit device, lost leadership, or " + FULL_DISK);
+  ExplainedException selfSealedError() {
+    String advice = logAdvice("a failed audit device, lost leadership, or " + FULL_DISK_CAUSE);
     // With Shamir, a node can't reload a keyring that its own keys don't decrypt, and seals itself.
     return new ExplainedException(
         target.seal().isShamir()
             ? "%s is sealed after accepting the snapshot, and no other node is active. That is expected if the encryption key was rotated after an earlier restore. Unseal each node with the cluster's unseal keys, and check whether the cluster has the snapshot's data:\n  %s operator unseal -address=%s\nIf a node doesn't stay unsealed, the restore may have failed. %s"
                 .formatted(
-                    target.address(),
+                    target.advertisedAddress(),
                     target.cliProgram(),
                     Printable.shellWord(target.addressForCommands().toString()),
                     advice)
             : "%s is sealed after accepting the snapshot, and no other node is active. %s Then restart and unseal all nodes, and check whether the cluster has the snapshot's data."
-                .formatted(target.address(), advice));
+                .formatted(target.advertisedAddress(), advice));
   }
 
   /**
@@ -79,7 +79,7 @@ record RestoreErrors(TargetCluster target) {
    * standby.
    */
   private String catchUpAdvice() {
-    return target.standbys().isEmpty()
+    return target.standbyAddresses().isEmpty()
         ? ""
         : "\nThe failed node may have applied the snapshot on its own. It then looks like a healthy standby, but doesn't catch up%s. Keep clients away from it, restart and unseal it, and run '%s status' against it and the active node. If its 'Raft Applied Index' doesn't follow the active node's within a minute, replace it: see docs/outage/node-lost.md. Then run this command again."
             .formatted(

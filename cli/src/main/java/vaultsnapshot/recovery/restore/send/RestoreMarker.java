@@ -16,10 +16,10 @@ final class RestoreMarker {
   private boolean isWritten;
 
   /** Whether the upload's session is pinned to one node. */
-  private boolean isPinned;
+  private boolean isSessionPinned;
 
   void write(VaultSession uploadSession) throws IOException, InterruptedException {
-    isPinned = SessionPinning.isPinned(uploadSession);
+    isSessionPinned = SessionPinning.isPinned(uploadSession);
     RaftApi.of(uploadSession).writeMarker(value);
     isWritten = true;
   }
@@ -28,7 +28,7 @@ final class RestoreMarker {
   void tryToWrite(VaultSession uploadSession) throws IOException, InterruptedException {
     try {
       write(uploadSession.withTimeout(Restore.CHECK_TIMEOUT));
-    } catch (VaultException refused) {
+    } catch (VaultException writeRefused) {
       // The caller goes on without a marker.
     }
   }
@@ -42,7 +42,7 @@ final class RestoreMarker {
    * because a lagging OpenBao standby may never have had it. The restore invalidates the session's
    * pin to the active node, so this pins it again.
    */
-  boolean isPresent(VaultSession session) throws VaultException, InterruptedException {
-    return RaftApi.of(isPinned ? SessionPinning.pinned(session) : session).hasMarker(value);
+  boolean readIsPresent(VaultSession session) throws VaultException, InterruptedException {
+    return RaftApi.of(isSessionPinned ? SessionPinning.pinned(session) : session).hasMarker(value);
   }
 }

@@ -23,17 +23,17 @@ public final class RestoreToken {
    * Rejects a token with a low use limit, and a batch token, which has no cubbyhole for the marker
    * that shows when the restore has finished. A token that can't look itself up passes.
    *
-   * @param newCluster whether the user passed {@code --new-cluster}, in which case a batch token is
-   *     accepted
+   * @param isNewCluster whether the user passed {@code --new-cluster}, in which case a batch token
+   *     is accepted
    */
-  public static void require(VaultSession cluster, boolean newCluster)
+  public static void requireUsable(VaultSession cluster, boolean isNewCluster)
       throws IOException, InterruptedException {
     TokenStatus token = DataApi.of(cluster, "").lookUpToken();
     if (token.hasUseLimit() && token.remainingUses() < MIN_USES) {
       throw new ExplainedException(
           "Your token has a use limit, and could run out in the middle of the restore, which polls the cluster. Use a token without num_uses.");
     }
-    if (token.isBatch() && !newCluster) {
+    if (token.isBatch() && !isNewCluster) {
       throw new ExplainedException(
           "Your token is a batch token, but a restore needs a cubbyhole to notice when it has finished. Log in with a role or user whose token_type is 'service'.");
     }
@@ -52,9 +52,9 @@ public final class RestoreToken {
       if (!activeNode.lookUpToken().isRoot()) {
         RaftApi.of(activeNode).restore(InputStream.nullInputStream(), 0, force);
       }
-    } catch (VaultException.AwaitsApproval held) {
-      throw held;
-    } catch (IOException rejected) {
+    } catch (VaultException.AwaitsApproval awaitsApproval) {
+      throw awaitsApproval;
+    } catch (IOException expectedFailure) {
       // Without a control group, the empty request is expected to fail. The caller reports the
       // failure of the original upload.
     }

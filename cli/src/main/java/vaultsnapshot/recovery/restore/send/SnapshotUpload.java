@@ -42,7 +42,7 @@ final class SnapshotUpload {
   private final VaultSession uploadSession;
   private final TargetCluster target;
   private final NetworkSpeed network;
-  private final PollingClock polling;
+  private final PollingClock pollingClock;
   private final RestoreMarker marker;
 
   /** Also set by the HTTP client's thread, which reads the snapshot. */
@@ -62,13 +62,13 @@ final class SnapshotUpload {
       VaultSession uploadSession,
       TargetCluster target,
       NetworkSpeed network,
-      PollingClock polling,
+      PollingClock pollingClock,
       RestoreMarker marker,
       AtomicReference<RestoreEffect> effect) {
     this.uploadSession = uploadSession;
     this.target = target;
     this.network = network;
-    this.polling = polling;
+    this.pollingClock = pollingClock;
     this.marker = marker;
     this.effect = effect;
   }
@@ -83,10 +83,10 @@ final class SnapshotUpload {
       Task<InputStream> snapshot,
       long sizeBytes,
       boolean force,
-      IoRunnable beforeEnd)
+      IoRunnable beforeEndCheck)
       throws IOException, InterruptedException {
     try {
-      sendToActiveNode(snapshot, sizeBytes, force, beforeEnd);
+      sendToActiveNode(snapshot, sizeBytes, force, beforeEndCheck);
     } catch (IOException failure) {
       if (isRefusalUnconfirmed) {
         confirmRefusal(cluster, failure);
@@ -100,39 +100,41 @@ final class SnapshotUpload {
    * balancer could pick the same standby each time.
    */
   private void sendToActiveNode(
-      Task<InputStream> snapshot, long sizeBytes, boolean force, IoRunnable beforeEnd)
+      Task<InputStream> snapshot, long sizeBytes, boolean force, IoRunnable beforeEndCheck)
       throws IOException, InterruptedException {
     for (int attempt = 1; effect.get() != RestoreEffect.ACCEPTED; attempt++) {
-      Instant start = polling.clock().instant();
+      Instant start = pollingClock.clock().instant();
       try (InputStream archive = snapshot.run()) {
-        sendOnce(archive, sizeBytes, force, beforeEnd);
-      } catch (VaultException notRestored) {
-        if (!mayReachStandby() || !StandbyRejection.explains(notRestored, elapsedSince(start))) {
-          throw notRestored;
+        sendOnce(archive, sizeBytes, force, beforeEndCheck);
+      } catch (VaultException uploadFailure) {
+        if (!mayReachStandby()
+            || !StandbyRejection.mayHaveCaused(uploadFailure, elapsedSince(start))) {
+          throw uploadFailure;
         }
         if (attempt == HttpTransport.TRIES_THROUGH_BALANCER) {
           throw new VaultException(
               "%s uploads failed, possibly because the load balancer routed them to standbys. Set VAULT_ADDR to the active node, and run the command again. The last error: %s"
-                  .formatted(attempt, notRestored.getMessage()),
-              notRestored);
+                  .formatted(attempt, uploadFailure.getMessage()),
+              uploadFailure);
         }
       }
     }
   }
 
-  private void sendOnce(InputStream snapshot, long sizeBytes, boolean force, IoRunnable beforeEnd)
+  private void sendOnce(
+      InputStream snapshot, long sizeBytes, boolean force, IoRunnable beforeEndCheck)
       throws IOException, InterruptedException {
-    AtomicBoolean isEndWithheld = new AtomicBoolean();
-    IoRunnable checkBeforeEnd =
+    AtomicBoolean isEndHeldBack = new AtomicBoolean();
+    IoRunnable trackedCheck =
         () -> {
           try {
-            beforeEnd.run();
+            beforeEndCheck.run();
           } catch (IOException refused) {
-            isEndWithheld.set(true);
+            isEndHeldBack.set(true);
             throw refused;
           }
         };
-    InputStream archive = trackEnd(holdBackEnd(snapshot, sizeBytes, checkBeforeEnd), sizeBytes);
+    InputStream archive = trackEnd(holdBackEnd(snapshot, sizeBytes, trackedCheck), sizeBytes);
 
     try {
       if (marker.isWritten()) {
@@ -142,12 +144,13 @@ final class SnapshotUpload {
       }
       effect.set(RestoreEffect.ACCEPTED);
     } catch (IOException failure) {
-      if (failure instanceof VaultException vault && vault.outcome() != Outcome.UNKNOWN) {
+      if (failure instanceof VaultException vaultFailure
+          && vaultFailure.outcome() != Outcome.UNKNOWN) {
         recordRefusal();
       }
       // An OpenBao control group responds before it reads the archive. That cuts the upload off, or
       // makes a pause withhold the end, and either error would hide the real cause.
-      boolean wasAborted = failure instanceof VaultException.CutOff || isEndWithheld.get();
+      boolean wasAborted = failure instanceof VaultException.CutOff || isEndHeldBack.get();
       if (target.isOpenBao() && effect.get() == RestoreEffect.UNCHANGED && wasAborted) {
         RestoreToken.requireNoControlGroup(uploadSession.withTimeout(Restore.CHECK_TIMEOUT), force);
       }
@@ -157,15 +160,15 @@ final class SnapshotUpload {
 
   /** Returns the archive as a stream that only yields its end once the check has passed. */
   private InputStream holdBackEnd(InputStream snapshot, long sizeBytes, IoRunnable check) {
-    Instant start = polling.clock().instant();
+    Instant start = pollingClock.clock().instant();
     IoRunnable awaitDelivery =
-        () -> polling.sleeper().sleep(network.backlogAfter(elapsedSince(start)));
+        () -> pollingClock.sleeper().sleep(network.bufferDrainTime(elapsedSince(start)));
     InputStream archive =
         mayReachStandby()
             ? StandbyRejection.probeConnectionBeforeEnd(
-                snapshot, sizeBytes, awaitDelivery, polling.sleeper())
+                snapshot, sizeBytes, awaitDelivery, pollingClock.sleeper())
             : snapshot;
-    return new HeldBackEnd(
+    return new HeldBackEndStream(
         archive,
         sizeBytes,
         () -> {
@@ -181,7 +184,7 @@ final class SnapshotUpload {
     return new ProgressInputStream(
         archive,
         sentBytes -> {
-          if (sentBytes > sizeBytes - RaftApi.END_BYTES) {
+          if (sentBytes > sizeBytes - RaftApi.ARCHIVE_END_BYTES) {
             effect.set(RestoreEffect.UNCLEAR);
             isRefusalUnconfirmed = false;
           }
@@ -205,19 +208,19 @@ final class SnapshotUpload {
   private void confirmRefusal(VaultSession cluster, IOException refusal)
       throws IOException, InterruptedException {
     AtomicBoolean hasMarker = new AtomicBoolean();
-    boolean isRead =
-        polling.pollUntil(
+    boolean wasMarkerRead =
+        pollingClock.pollUntil(
             CONFIRMATION_TIMEOUT,
             () -> {
-              VaultSession patient = cluster.withTimeout(MARKER_READ_TIMEOUT);
-              ActiveNode active = patient.vault().findActiveNode(target.addresses());
-              hasMarker.set(marker.isPresent(patient.withActiveNode(active)));
+              VaultSession longTimeoutSession = cluster.withTimeout(MARKER_READ_TIMEOUT);
+              ActiveNode activeNode = longTimeoutSession.vault().findActiveNode(target.addresses());
+              hasMarker.set(marker.readIsPresent(longTimeoutSession.withActiveNode(activeNode)));
               return true;
             });
     if (hasMarker.get()) {
       effect.set(RestoreEffect.UNCHANGED);
     } else if (refusal instanceof VaultException failure) {
-      throw isRead ? markerGoneError(failure) : markerUnreadableError(failure);
+      throw wasMarkerRead ? markerGoneError(failure) : markerUnreadableError(failure);
     }
   }
 
@@ -247,10 +250,10 @@ final class SnapshotUpload {
    * anew. This is only allowed with Vault, whose standbys reject the upload safely.
    */
   private boolean mayReachStandby() {
-    return !SessionPinning.isPinned(uploadSession) && !target.standbys().isEmpty();
+    return !SessionPinning.isPinned(uploadSession) && !target.standbyAddresses().isEmpty();
   }
 
   private Duration elapsedSince(Instant start) {
-    return Duration.between(start, polling.clock().instant());
+    return Duration.between(start, pollingClock.clock().instant());
   }
 }

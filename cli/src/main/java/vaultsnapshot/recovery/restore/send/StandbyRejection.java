@@ -13,7 +13,7 @@ import vaultsnapshot.core.vault.http.VaultException;
  * the client is still writing, it only sees a broken connection.
  */
 final class StandbyRejection {
-  private static final Duration CLOSING_TIME = Duration.ofSeconds(1);
+  private static final Duration CONNECTION_CLOSE_WAIT = Duration.ofSeconds(1);
 
   /**
    * The longest time after an upload's start at which a broken connection is still attributed to a
@@ -25,7 +25,7 @@ final class StandbyRejection {
   private StandbyRejection() {}
 
   /** Returns whether a standby could have caused this failure, given the elapsed time. */
-  static boolean explains(VaultException failure, Duration elapsed) {
+  static boolean mayHaveCaused(VaultException failure, Duration elapsed) {
     return failure instanceof VaultException.Redirected
         || (failure instanceof VaultException.CutOff && elapsed.compareTo(MAX_REJECTION_DELAY) < 0);
   }
@@ -38,14 +38,15 @@ final class StandbyRejection {
    */
   static InputStream probeConnectionBeforeEnd(
       InputStream archive, long sizeBytes, IoRunnable awaitDelivery, Sleeper sleeper) {
-    InputStream first =
-        new HeldBackEnd(
+    InputStream withFirstProbe =
+        new HeldBackEndStream(
             archive,
             sizeBytes - 2,
             () -> {
               awaitDelivery.run();
-              sleeper.sleep(CLOSING_TIME);
+              sleeper.sleep(CONNECTION_CLOSE_WAIT);
             });
-    return new HeldBackEnd(first, sizeBytes - 1, () -> sleeper.sleep(CLOSING_TIME));
+    return new HeldBackEndStream(
+        withFirstProbe, sizeBytes - 1, () -> sleeper.sleep(CONNECTION_CLOSE_WAIT));
   }
 }

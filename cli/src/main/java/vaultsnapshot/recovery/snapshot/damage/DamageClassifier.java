@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvPathCipher;
-import vaultsnapshot.recovery.snapshot.kv.KvVersions;
+import vaultsnapshot.recovery.snapshot.kv.KvVersionReader;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
@@ -33,57 +33,61 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  * intact records.
  */
 final class DamageClassifier {
-  private static final String LEASES = "expire/id/";
+  private static final String LEASE_PREFIX = "expire/id/";
 
-  private final OpenSnapshot intact;
-  private final Set<String> keys;
+  private final OpenSnapshot intactView;
+  private final Set<String> damagedKeys;
   private final StorageKeyParser keyParser;
-  private final Map<String, DamagedRecord> found = new HashMap<>();
+  private final Map<String, DamagedRecord> damagedRecordsByKey = new HashMap<>();
 
-  private DamageClassifier(OpenSnapshot snapshot, Set<String> keys) throws IOException {
-    this.intact = snapshot.withArchive(new FilteredArchive(snapshot.archive(), keys::contains));
-    this.keys = keys;
+  private DamageClassifier(OpenSnapshot snapshot, Set<String> damagedKeys) throws IOException {
+    this.intactView =
+        snapshot.withArchive(new FilteredArchive(snapshot.archive(), damagedKeys::contains));
+    this.damagedKeys = damagedKeys;
     this.keyParser = new StorageKeyParser(snapshot);
   }
 
-  static List<DamagedRecord> classify(OpenSnapshot snapshot, List<String> keys) throws IOException {
-    if (keys.isEmpty()) {
+  static List<DamagedRecord> classify(OpenSnapshot snapshot, List<String> damagedKeys)
+      throws IOException {
+    if (damagedKeys.isEmpty()) {
       return List.of();
     }
     try {
-      return new DamageClassifier(snapshot, Set.copyOf(keys)).describeAll();
+      return new DamageClassifier(snapshot, Set.copyOf(damagedKeys)).classifyAll();
     } catch (DamagedArchiveException damagedTable) {
-      return keys.stream().map(DamageClassifier::withoutMountTable).toList();
+      return damagedKeys.stream().map(DamageClassifier::classifyWithoutMountTable).toList();
     }
   }
 
-  private static DamagedRecord withoutMountTable(String key) {
+  private static DamagedRecord classifyWithoutMountTable(String key) {
     // Show only the start of the storage key, because the rest can contain a role ID.
-    String start = key.replaceFirst("(?s)^((namespaces/[^/]+/)?[^/]+/[^/]+/).*", "$1");
-    return new DamagedRecord(key, "", "sys/raw/" + start, "", Risk.CLUSTER, ReadEffect.FAILS);
+    String keyPrefix = key.replaceFirst("(?s)^((namespaces/[^/]+/)?[^/]+/[^/]+/).*", "$1");
+    return new DamagedRecord(key, "", "sys/raw/" + keyPrefix, "", Risk.CLUSTER, ReadEffect.FAILS);
   }
 
-  private List<DamagedRecord> describeAll() throws IOException {
-    Map<String, List<ParsedStorageKey>> byMount =
-        keys.stream()
+  private List<DamagedRecord> classifyAll() throws IOException {
+    Map<String, List<ParsedStorageKey>> recordsByMount =
+        damagedKeys.stream()
             .map(keyParser::parse)
             .collect(Collectors.groupingBy(ParsedStorageKey::mountStoragePrefix));
-    byMount.values().forEach(records -> records.forEach(this::nameByKey));
-    SnapshotMounts mounts = new SnapshotMounts(intact);
+    recordsByMount.values().forEach(records -> records.forEach(this::classifyByKey));
+    SnapshotMounts mounts = new SnapshotMounts(intactView);
     for (NamespacedMount mount : mounts.all()) {
-      List<ParsedStorageKey> records = byMount.get(mounts.storagePrefixOf(mount));
+      List<ParsedStorageKey> records = recordsByMount.get(mounts.storagePrefixOf(mount));
       if (records != null && mount.entry().typeAndVersion().equals(Mount.KV_V2)) {
         KvMount kv = KvMount.of(mount.entry(), mounts.namespaceContaining(mount)).orElseThrow();
-        nameMetadata(mounts.namespaceContaining(mount), kv, records);
-        nameVersions(kv);
+        classifyKvMetadata(mounts.namespaceContaining(mount), kv, records);
+        classifyKvVersions(kv);
       } else if (records != null && mount.entry().type().equals("approle")) {
-        nameRoles(mounts.storagePrefixOf(mount), records);
+        classifyAppRoleRecords(mounts.storagePrefixOf(mount), records);
       }
     }
-    return found.values().stream().sorted(Comparator.comparing(DamagedRecord::name)).toList();
+    return damagedRecordsByKey.values().stream()
+        .sorted(Comparator.comparing(DamagedRecord::displayName))
+        .toList();
   }
 
-  private void nameByKey(ParsedStorageKey record) {
+  private void classifyByKey(ParsedStorageKey record) {
     String mount = record.mountPath();
     switch (record.type().form()) {
       case JSON, SETTINGS, OPAQUE, APP_ROLE, OIDC_KEY, UNKNOWN ->
@@ -102,20 +106,20 @@ final class DamageClassifier {
       case KV_VERSION -> add(record, mount, "a version of a secret", ReadEffect.SKIPPED);
       case ROLE_ID, SECRET_ID, SECRET_ID_ACCESSOR ->
           add(record, mount + "role/", "a role ID or secret ID", ReadEffect.ITEM_UNREADABLE);
-      case NOISE -> nameRoutineRecord(record);
+      case NOISE -> classifyRoutineRecord(record);
       case MOUNTS, TUNING, AUDIT_DEVICES, NAMESPACE, AUTOPILOT, SEAL, CORE, LOCKED ->
           add(record, "sys/raw/" + record.storageKey(), "", ReadEffect.FAILS);
     }
   }
 
-  private void nameRoutineRecord(ParsedStorageKey record) {
-    if (isInSystem(record, LEASES + ".+")) {
+  private void classifyRoutineRecord(ParsedStorageKey record) {
+    if (matchesUnderSys(record, LEASE_PREFIX + ".+")) {
       add(
           record,
-          record.namespace() + record.relativeKey().substring(LEASES.length()),
+          record.namespace() + record.relativeKey().substring(LEASE_PREFIX.length()),
           "lease",
           ReadEffect.SKIPPED);
-    } else if (isInSystem(record, "token/(id|accessor)/.+")) {
+    } else if (matchesUnderSys(record, "token/(id|accessor)/.+")) {
       add(
           record,
           record.mountPath() + record.relativeKey(),
@@ -132,33 +136,33 @@ final class DamageClassifier {
     }
   }
 
-  private void nameMetadata(Namespace namespace, KvMount kv, List<ParsedStorageKey> records)
+  private void classifyKvMetadata(Namespace namespace, KvMount kv, List<ParsedStorageKey> records)
       throws IOException {
-    Optional<KvPathCipher> secrets = KvPathCipher.of(namespace, kv);
+    Optional<KvPathCipher> pathCipher = KvPathCipher.of(namespace, kv);
     for (ParsedStorageKey record : records) {
-      if (secrets.isPresent() && record.storageKey().startsWith(kv.listingStoragePrefix())) {
-        secrets
+      if (pathCipher.isPresent() && record.storageKey().startsWith(kv.listingStoragePrefix())) {
+        pathCipher
             .get()
-            .nameOf(record.storageKey())
+            .decryptName(record.storageKey())
             .ifPresent(name ->
                 add(record, record.mountPath() + name, "metadata", ReadEffect.ITEM_UNREADABLE));
       }
     }
   }
 
-  private void nameVersions(KvMount kv) throws IOException {
+  private void classifyKvVersions(KvMount kv) throws IOException {
     String saltKey = kv.dataStoragePrefix() + "salt";
     String salt =
         new String(
-            intact.readAll(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]),
+            intactView.readRecords(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]),
             StandardCharsets.UTF_8);
-    intact.scan(
+    intactView.scan(
         List.of(kv.listingStoragePrefix()),
         (metadataKey, content) -> {
           KvMetadata secret = KvMetadata.read(metadataKey, content.read());
           for (long version : secret.undestroyedVersions()) {
-            String key = KvVersions.key(kv, salt, secret.name(), version);
-            if (keys.contains(key)) {
+            String key = KvVersionReader.dataStorageKey(kv, salt, secret.name(), version);
+            if (damagedKeys.contains(key)) {
               ParsedStorageKey record = keyParser.parse(key);
               add(
                   record,
@@ -172,35 +176,37 @@ final class DamageClassifier {
         });
   }
 
-  private void nameRoles(String prefix, List<ParsedStorageKey> records) throws IOException {
-    Map<String, String> bySecretIdPrefix = new HashMap<>();
-    List<String> withoutRoleId = new ArrayList<>();
+  private void classifyAppRoleRecords(String prefix, List<ParsedStorageKey> records)
+      throws IOException {
+    Map<String, String> rolesBySecretIdPrefix = new HashMap<>();
+    List<String> rolesWithoutRoleId = new ArrayList<>();
     for (StoredItem role :
-        StoredItem.find(intact, keyParser, List.of(prefix + "role"), (_, _) -> true).values()) {
-      role.secretIdPrefix().ifPresent(secretIds -> bySecretIdPrefix.put(secretIds, role.path()));
+        StoredItem.find(intactView, keyParser, List.of(prefix + "role"), (_, _) -> true).values()) {
+      role.secretIdPrefix()
+          .ifPresent(secretIdPrefix -> rolesBySecretIdPrefix.put(secretIdPrefix, role.path()));
       if (role.records().keySet().stream().noneMatch(key -> key.startsWith(prefix + "role_id/"))) {
-        withoutRoleId.add(role.path());
+        rolesWithoutRoleId.add(role.path());
       }
     }
     for (ParsedStorageKey record : records) {
-      String role = bySecretIdPrefix.get(record.secretIdPrefix());
+      String role = rolesBySecretIdPrefix.get(record.secretIdPrefix());
       if (role != null) {
         add(record, role, "secret ID", ReadEffect.ITEM_UNREADABLE);
-      } else if (record.type().form() == Form.ROLE_ID && withoutRoleId.size() == 1) {
-        add(record, withoutRoleId.getFirst(), "role ID", ReadEffect.ITEM_UNREADABLE);
+      } else if (record.type().form() == Form.ROLE_ID && rolesWithoutRoleId.size() == 1) {
+        add(record, rolesWithoutRoleId.getFirst(), "role ID", ReadEffect.ITEM_UNREADABLE);
       }
     }
   }
 
   private void add(ParsedStorageKey record, String path, String detail, ReadEffect readEffect) {
-    found.put(
+    damagedRecordsByKey.put(
         record.storageKey(),
         new DamagedRecord(
             record.storageKey(), record.mountPath(), path, detail, riskOf(record), readEffect));
   }
 
   private static Risk riskOf(ParsedStorageKey record) {
-    if (isInSystem(record, LEASES + ".+")) {
+    if (matchesUnderSys(record, LEASE_PREFIX + ".+")) {
       return Risk.LEASE;
     }
     boolean affectsOnlyItself =
@@ -211,14 +217,15 @@ final class DamageClassifier {
           // loads when it unseals. Only 'default' needs excluding here: the other built-in policies
           // have the form NOISE.
           case JSON ->
-              record.isTransitKey() || isInSystem(record, "policy/(?!default$).+|workflows/.+");
-          case NOISE -> isInSystem(record, "token/(id|accessor)/.+");
+              record.isTransitKey()
+                  || matchesUnderSys(record, "policy/(?!default$).+|workflows/.+");
+          case NOISE -> matchesUnderSys(record, "token/(id|accessor)/.+");
           default -> record.isTransitArchive();
         };
     return affectsOnlyItself ? Risk.OWN_ITEM : Risk.CLUSTER;
   }
 
-  private static boolean isInSystem(ParsedStorageKey record, String pattern) {
+  private static boolean matchesUnderSys(ParsedStorageKey record, String pattern) {
     return record.mountStoragePrefix().endsWith("sys/")
         && record.relativeKey().matches("(?s)" + pattern);
   }

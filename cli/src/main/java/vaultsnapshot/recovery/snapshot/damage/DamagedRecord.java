@@ -9,14 +9,14 @@ import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 /**
  * A storage record that can't be decrypted.
  *
- * @param mount the path of the record's mount, including the namespace
+ * @param mountPath the path of the record's mount, including the namespace
  * @param path the Vault path of the record's item. If the item is unknown or other items depend on
  *     the record, a prefix that covers all of them, with a trailing slash
  * @param detail which of the item's records is damaged, such as "version 3"; empty if it is the
  *     item's main record
  */
 public record DamagedRecord(
-    String key, String mount, String path, String detail, Risk risk, ReadEffect readEffect) {
+    String key, String mountPath, String path, String detail, Risk risk, ReadEffect readEffect) {
 
   /** How the damaged record affects a server that starts with it. */
   public enum Risk {
@@ -44,9 +44,9 @@ public record DamagedRecord(
 
   /** Returns the record's Vault path in another snapshot, where its mount may have been moved. */
   String pathIn(StorageKeyParser keyParser) {
-    ParsedStorageKey there = keyParser.parse(key);
-    return keyParser.hasUserMount(there.mountStoragePrefix()) && path.startsWith(mount)
-        ? there.mountPath() + path.substring(mount.length())
+    ParsedStorageKey parsedKey = keyParser.parse(key);
+    return keyParser.hasUserMount(parsedKey.mountStoragePrefix()) && path.startsWith(mountPath)
+        ? parsedKey.mountPath() + path.substring(mountPath.length())
         : path;
   }
 
@@ -54,14 +54,14 @@ public record DamagedRecord(
     return risk == Risk.LEASE;
   }
 
-  public String name() {
+  public String displayName() {
     return Printable.escapeLine(detail.isEmpty() ? path : "%s (%s)".formatted(path, detail));
   }
 
   /** Returns the records' names, sorted, one per indented line. */
   public static String formatList(List<DamagedRecord> records) {
     return records.stream()
-        .map(record -> "  " + record.name())
+        .map(record -> "  " + record.displayName())
         .sorted()
         .collect(Collectors.joining("\n"));
   }
@@ -69,6 +69,6 @@ public record DamagedRecord(
   /** Returns the record's display name without its storage key, which can contain a role ID. */
   @Override
   public String toString() {
-    return name();
+    return displayName();
   }
 }

@@ -21,16 +21,16 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
   public static final String MANUAL_PAGE = "docs/recover/damaged-records.md";
 
-  private record View(FilteredArchive readable, KnownDamage damage)
+  private record View(FilteredArchive filteredArchive, KnownDamage damage)
       implements SealedSnapshot.Archive {
     @Override
     public ArchiveContent open() throws IOException {
-      return readable.open();
+      return filteredArchive.open();
     }
 
     @Override
     public SealedSnapshot.Archive original() {
-      return readable.original();
+      return filteredArchive.original();
     }
   }
 
@@ -42,7 +42,7 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
     // Report no damage if the keyring may lack some of the snapshot's encryption keys, because
     // intact records would then fail to decrypt too.
     return new KnownDamage(
-        snapshot.hasNewestKey() ? RecordCheck.findDamage(snapshot) : List.of(), false);
+        snapshot.hasNewestEncryptionKey() ? RecordCheck.findDamage(snapshot) : List.of(), false);
   }
 
   /**
@@ -50,41 +50,41 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
    * faster, because it skips the records that are identical in an undamaged snapshot that was
    * already checked.
    *
-   * @param checked another snapshot of the cluster that was already checked, as returned by {@link
-   *     #hideIn}
+   * @param checkedSnapshot another snapshot of the cluster that was already checked, as returned by
+   *     {@link #viewWithoutDamage}
    */
-  public static KnownDamage findInSnapshot(OpenSnapshot snapshot, OpenSnapshot checked)
+  public static KnownDamage findInSnapshot(OpenSnapshot snapshot, OpenSnapshot checkedSnapshot)
       throws IOException {
-    return snapshot.hasNewestKey() && isIntact(checked)
-        ? new KnownDamage(RecordCheck.findDamage(snapshot, checked), false)
+    return snapshot.hasNewestEncryptionKey() && isIntact(checkedSnapshot)
+        ? new KnownDamage(RecordCheck.findDamage(snapshot, checkedSnapshot), false)
         : findInSnapshot(snapshot);
   }
 
-  public static KnownDamage findInCluster(OpenSnapshot fresh) throws IOException {
-    return new KnownDamage(RecordCheck.findDamage(fresh), true);
+  public static KnownDamage findInCluster(OpenSnapshot freshSnapshot) throws IOException {
+    return new KnownDamage(RecordCheck.findDamage(freshSnapshot), true);
   }
 
   /**
    * Finds the damaged records of the running cluster, with the shortcut of {@link
    * #findInSnapshot(OpenSnapshot, OpenSnapshot)}.
    */
-  public static KnownDamage findInCluster(OpenSnapshot fresh, OpenSnapshot checked)
+  public static KnownDamage findInCluster(OpenSnapshot freshSnapshot, OpenSnapshot checkedSnapshot)
       throws IOException {
-    return isIntact(checked)
-        ? new KnownDamage(RecordCheck.findDamage(fresh, checked), true)
-        : findInCluster(fresh);
+    return isIntact(checkedSnapshot)
+        ? new KnownDamage(RecordCheck.findDamage(freshSnapshot, checkedSnapshot), true)
+        : findInCluster(freshSnapshot);
   }
 
-  private static boolean isIntact(OpenSnapshot checked) {
+  private static boolean isIntact(OpenSnapshot checkedSnapshot) {
     // Without the newest encryption key, the check has decrypted nothing.
-    return checked.hasNewestKey() && hiddenBy(checked).isEmpty();
+    return checkedSnapshot.hasNewestEncryptionKey() && hiddenByView(checkedSnapshot).isEmpty();
   }
 
   /**
    * Returns a view of the snapshot that hides the damaged records which commands can do without.
    * The view shares the snapshot's keyring, so closing either closes both.
    */
-  public OpenSnapshot hideIn(OpenSnapshot snapshot) {
+  public OpenSnapshot viewWithoutDamage(OpenSnapshot snapshot) {
     if (isEmpty()) {
       return snapshot;
     }
@@ -98,22 +98,22 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
   }
 
   /**
-   * Returns the damaged records of a snapshot view that {@link #hideIn} returned, or no records for
-   * any other snapshot.
+   * Returns the damaged records of a snapshot view that {@link #viewWithoutDamage} returned, or no
+   * records for any other snapshot.
    */
-  public static KnownDamage hiddenBy(OpenSnapshot snapshot) {
+  public static KnownDamage hiddenByView(OpenSnapshot snapshot) {
     return snapshot.archive() instanceof View view
         ? view.damage()
         : new KnownDamage(List.of(), false);
   }
 
   /**
-   * Returns the complete snapshot, including its damaged records, for a view that {@link #hideIn}
-   * returned. Any other snapshot is returned as it is.
+   * Returns the complete snapshot, including its damaged records, for a view that {@link
+   * #viewWithoutDamage} returned. Any other snapshot is returned as it is.
    */
   public static OpenSnapshot withDamagedRecords(OpenSnapshot snapshot) {
     return snapshot.archive() instanceof View view
-        ? snapshot.withArchive(view.readable().whole())
+        ? snapshot.withArchive(view.filteredArchive().unfilteredArchive())
         : snapshot;
   }
 

@@ -12,7 +12,7 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.damage.EncryptedRecords.Expectation;
+import vaultsnapshot.recovery.snapshot.damage.EncryptionExpectations.Expectation;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
@@ -33,7 +33,7 @@ public record RecordCheck(
     long unencryptedCount,
     long otherKeyringCount,
     long uncheckedCount,
-    List<DamagedRecord> damaged) {
+    List<DamagedRecord> damagedRecords) {
 
   public static RecordCheck of(OpenSnapshot snapshot) throws IOException {
     return of(snapshot, _ -> false);
@@ -41,13 +41,13 @@ public record RecordCheck(
 
   private static RecordCheck of(OpenSnapshot snapshot, Predicate<EntryReader> isSkipped)
       throws IOException {
-    EncryptedRecords records = new EncryptedRecords(snapshot);
-    boolean hasKnownFormat = records.haveKnownFormat();
+    EncryptionExpectations expectations = new EncryptionExpectations(snapshot);
+    boolean hasKnownFormat = expectations.hasKnownFormat();
     Queue<Tally> tallies = new ConcurrentLinkedQueue<>();
     ParallelScan.run(
         snapshot.archive().open(),
         reader -> {
-          Tally tally = new Tally(snapshot.keyring(), records, hasKnownFormat);
+          Tally tally = new Tally(snapshot.keyring(), expectations, hasKnownFormat);
           while (reader.next("")) {
             if (!isSkipped.test(reader)) {
               tally.check(reader);
@@ -55,12 +55,13 @@ public record RecordCheck(
           }
           tallies.add(tally);
         });
-    List<String> damaged = tallies.stream().flatMap(share -> share.damaged.stream()).toList();
+    List<String> damaged =
+        tallies.stream().flatMap(threadTally -> threadTally.damagedKeys.stream()).toList();
     return new RecordCheck(
-        tallies.stream().mapToLong(share -> share.decrypted).sum(),
-        tallies.stream().mapToLong(share -> share.unencrypted).sum(),
-        tallies.stream().mapToLong(share -> share.locked).sum(),
-        tallies.stream().mapToLong(share -> share.unchecked).sum(),
+        tallies.stream().mapToLong(threadTally -> threadTally.decryptedCount).sum(),
+        tallies.stream().mapToLong(threadTally -> threadTally.unencryptedCount).sum(),
+        tallies.stream().mapToLong(threadTally -> threadTally.otherKeyringCount).sum(),
+        tallies.stream().mapToLong(threadTally -> threadTally.uncheckedCount).sum(),
         DamageClassifier.classify(snapshot, EntryReader.inStoredOrder(damaged)));
   }
 
@@ -70,7 +71,7 @@ public record RecordCheck(
    */
   static List<DamagedRecord> findDamage(OpenSnapshot snapshot) throws IOException {
     List<DamagedRecord> damaged =
-        of(snapshot, record -> decryptAndNoteDeletionTime(snapshot, record)).damaged();
+        of(snapshot, record -> decryptAndNoteDeletionTime(snapshot, record)).damagedRecords();
     snapshot.deletionTimes().markComplete();
     return damaged;
   }
@@ -79,27 +80,27 @@ public record RecordCheck(
    * Finds the same damage as {@link #of(OpenSnapshot)}, but skips the records that are identical in
    * a snapshot without damage. From one hour to the next, that is nearly all of them.
    */
-  static List<DamagedRecord> findDamage(OpenSnapshot snapshot, OpenSnapshot intact)
+  static List<DamagedRecord> findDamage(OpenSnapshot snapshot, OpenSnapshot intactSnapshot)
       throws IOException {
-    EncryptedRecords records = new EncryptedRecords(snapshot);
-    if (!snapshot.keyring().contains(intact.keyring())
-        || !records.expectNoMoreThan(new EncryptedRecords(intact))) {
+    EncryptionExpectations expectations = new EncryptionExpectations(snapshot);
+    if (!snapshot.keyring().hasAllKeysOf(intactSnapshot.keyring())
+        || !expectations.areSubsetOf(new EncryptionExpectations(intactSnapshot))) {
       return findDamage(snapshot);
     }
-    Tally tally = new Tally(snapshot.keyring(), records, records.haveKnownFormat());
+    Tally tally = new Tally(snapshot.keyring(), expectations, expectations.hasKnownFormat());
     try (EntryReader reader = new EntryReader(snapshot.archive().open());
-        EntryReader other = new EntryReader(intact.archive().open())) {
+        EntryReader intactReader = new EntryReader(intactSnapshot.archive().open())) {
       while (reader.next("")) {
-        if (advanceTo(reader, other)) {
-          reader.archive().skipIdentical(other.archive());
+        if (advanceToIdentical(reader, intactReader)) {
+          reader.archive().skipIdenticalEntries(intactReader.archive());
         } else if (!decryptAndNoteDeletionTime(snapshot, reader)) {
           tally.check(reader);
         }
       }
     }
-    snapshot.deletionTimes().addAll(intact.deletionTimes());
+    snapshot.deletionTimes().addAll(intactSnapshot.deletionTimes());
     snapshot.deletionTimes().markComplete();
-    return DamageClassifier.classify(snapshot, tally.damaged);
+    return DamageClassifier.classify(snapshot, tally.damagedKeys);
   }
 
   /**
@@ -115,7 +116,7 @@ public record RecordCheck(
     }
     try {
       KvMetadata.readDeletionTime(content.get()).ifPresent(snapshot.deletionTimes()::add);
-    } catch (ExplainedException otherForm) {
+    } catch (ExplainedException unknownFormat) {
       snapshot.deletionTimes().addUnknown();
     } finally {
       // The record can also be a KV v1 secret with such a path.
@@ -125,12 +126,13 @@ public record RecordCheck(
   }
 
   /**
-   * Advances {@code other} to the record's storage key, and returns whether {@code other} has an
-   * identical record there. Both readers are sorted by storage key.
+   * Advances {@code intactReader} to the record's storage key, and returns whether {@code
+   * intactReader} has an identical record there. Both readers are sorted by storage key.
    */
-  private static boolean advanceTo(EntryReader record, EntryReader other) throws IOException {
-    while (!Arrays.equals(record.serializedEntry(), other.serializedEntry())) {
-      if (other.key().compareTo(record.key()) >= 0 || !other.next("")) {
+  private static boolean advanceToIdentical(EntryReader record, EntryReader intactReader)
+      throws IOException {
+    while (!Arrays.equals(record.serializedEntry(), intactReader.serializedEntry())) {
+      if (intactReader.key().compareTo(record.key()) >= 0 || !intactReader.next("")) {
         return false;
       }
     }
@@ -140,46 +142,46 @@ public record RecordCheck(
   /** The results for the records that one thread has checked. */
   private static final class Tally {
     private final Keyring keyring;
-    private final EncryptedRecords records;
+    private final EncryptionExpectations expectations;
     private final boolean hasKnownFormat;
-    private final List<String> damaged = new ArrayList<>();
-    private long decrypted;
-    private long unencrypted;
-    private long locked;
-    private long unchecked;
+    private final List<String> damagedKeys = new ArrayList<>();
+    private long decryptedCount;
+    private long unencryptedCount;
+    private long otherKeyringCount;
+    private long uncheckedCount;
 
-    Tally(Keyring keyring, EncryptedRecords records, boolean hasKnownFormat) {
+    Tally(Keyring keyring, EncryptionExpectations expectations, boolean hasKnownFormat) {
       this.keyring = keyring;
-      this.records = records;
+      this.expectations = expectations;
       this.hasKnownFormat = hasKnownFormat;
     }
 
     void check(EntryReader record) {
       String key = record.key();
       byte[] value = record.value();
-      Expectation expected = records.of(key);
+      Expectation expectation = expectations.expectationFor(key);
       boolean hasHeader = Keyring.isEncrypted(value);
-      if (expected == Expectation.OTHER_KEYS) {
-        locked++;
-      } else if (!hasHeader && expected != Expectation.ENCRYPTED) {
-        unencrypted++;
-      } else if (key.equals(Keyring.ENTRY) || keyring.canDecrypt(key, value)) {
-        decrypted++;
-      } else if (expected == Expectation.NONE || (!hasHeader && !hasKnownFormat)) {
-        unchecked++;
+      if (expectation == Expectation.OTHER_KEYS) {
+        otherKeyringCount++;
+      } else if (!hasHeader && expectation != Expectation.ENCRYPTED) {
+        unencryptedCount++;
+      } else if (key.equals(Keyring.ENTRY_KEY) || keyring.canDecrypt(key, value)) {
+        decryptedCount++;
+      } else if (expectation == Expectation.NONE || (!hasHeader && !hasKnownFormat)) {
+        uncheckedCount++;
       } else {
-        damaged.add(key);
+        damagedKeys.add(key);
       }
     }
   }
 
   public void requireIntact() throws DamagedArchiveException {
-    if (!damaged.isEmpty()) {
-      throw DamagedArchiveException.withDamagedRecords(
+    if (!damagedRecords.isEmpty()) {
+      throw DamagedArchiveException.forDamagedRecords(
           "%s can't be decrypted:\n%s\nThe cluster that took the snapshot probably has the same damage, so read %s before you restart it."
               .formatted(
-                  Amounts.count(damaged.size(), "record"),
-                  DamagedRecord.formatList(damaged),
+                  Amounts.count(damagedRecords.size(), "record"),
+                  DamagedRecord.formatList(damagedRecords),
                   KnownDamage.MANUAL_PAGE));
     }
   }

@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
  * snapshots. Each is identified by its Vault path in the first snapshot.
  */
 public final class UnreadableItems {
-  private final Set<Unreadable> items = new LinkedHashSet<>();
+  private final Set<UnreadableItem> items = new LinkedHashSet<>();
   private final Set<String> paths = new HashSet<>();
 
   /**
@@ -23,34 +23,35 @@ public final class UnreadableItems {
    * @param isInCluster whether the damaged record is in the running cluster, and not in a stored
    *     snapshot
    */
-  public record Unreadable(String path, boolean isInCluster) {
+  public record UnreadableItem(String path, boolean isInCluster) {
     public boolean covers(String item) {
       return path.endsWith("/") ? item.startsWith(path) : item.equals(path);
     }
   }
 
-  public UnreadableItems(OpenSnapshot first, List<KnownDamage> others) throws IOException {
-    add(first, KnownDamage.hiddenBy(first));
-    for (KnownDamage damage : others) {
-      add(first, damage);
+  public UnreadableItems(OpenSnapshot referenceSnapshot, List<KnownDamage> damageOfOthers)
+      throws IOException {
+    add(referenceSnapshot, KnownDamage.hiddenByView(referenceSnapshot));
+    for (KnownDamage damage : damageOfOthers) {
+      add(referenceSnapshot, damage);
     }
   }
 
-  private void add(OpenSnapshot first, KnownDamage damage) throws IOException {
+  private void add(OpenSnapshot referenceSnapshot, KnownDamage damage) throws IOException {
     if (damage.isEmpty()) {
       return;
     }
-    StorageKeyParser keyParser = new StorageKeyParser(first);
+    StorageKeyParser keyParser = new StorageKeyParser(referenceSnapshot);
     for (DamagedRecord record : damage.records()) {
       if (record.readEffect() == DamagedRecord.ReadEffect.ITEM_UNREADABLE) {
         String path = record.pathIn(keyParser);
-        items.add(new Unreadable(path, damage.isInCluster()));
+        items.add(new UnreadableItem(path, damage.isInCluster()));
         paths.add(path);
       }
     }
   }
 
-  public List<Unreadable> all() {
+  public List<UnreadableItem> all() {
     return List.copyOf(items);
   }
 

@@ -18,13 +18,13 @@ public final class ArchiveWriter {
   private static final int BLOCK_BYTES = 512;
 
   /** The largest file size that fits in a tar header as octal digits. */
-  private static final long MAX_OCTAL = 0_77777777777L;
+  private static final long MAX_OCTAL_SIZE = 0_77777777777L;
 
   private ArchiveWriter() {}
 
   /** Writes the content of {@code state.bin}, which is the storage entries. */
   @FunctionalInterface
-  public interface State {
+  public interface ContentWriter {
     void writeTo(OutputStream out) throws IOException;
   }
 
@@ -38,11 +38,16 @@ public final class ArchiveWriter {
    * Writes an archive and leaves {@code out} open.
    *
    * @param takenAt when the snapshot was taken, which readers get from the tar headers
-   * @param meta the text of meta.json, whose Size must be {@code stateBytes}
-   * @param seal encrypts the text of SHA256SUMS
+   * @param metaJson the text of meta.json, whose Size must be {@code stateBytes}
+   * @param sealer encrypts the text of SHA256SUMS
    */
   public static void write(
-      OutputStream out, Instant takenAt, String meta, long stateBytes, State state, Sealer seal)
+      OutputStream out,
+      Instant takenAt,
+      String metaJson,
+      long stateBytes,
+      ContentWriter state,
+      Sealer sealer)
       throws IOException {
     // Turn compression off: most entries are encrypted, so compressing them would only take time.
     GZIPOutputStream gzip =
@@ -52,23 +57,25 @@ public final class ArchiveWriter {
           }
         };
 
-    byte[] metaBytes = meta.getBytes(StandardCharsets.UTF_8);
+    byte[] metaBytes = metaJson.getBytes(StandardCharsets.UTF_8);
     String metaHash =
-        member(gzip, takenAt, "meta.json", metaBytes.length, member -> member.write(metaBytes));
-    String stateHash = member(gzip, takenAt, "state.bin", stateBytes, state);
+        writeMember(
+            gzip, takenAt, "meta.json", metaBytes.length, member -> member.write(metaBytes));
+    String stateHash = writeMember(gzip, takenAt, "state.bin", stateBytes, state);
     byte[] sums =
         (metaHash + "  meta.json\n" + stateHash + "  state.bin\n")
             .getBytes(StandardCharsets.US_ASCII);
-    byte[] sealed = seal.encrypt(sums);
-    member(gzip, takenAt, "SHA256SUMS", sums.length, member -> member.write(sums));
-    member(gzip, takenAt, "SHA256SUMS.sealed", sealed.length, member -> member.write(sealed));
+    byte[] sealedSums = sealer.encrypt(sums);
+    writeMember(gzip, takenAt, "SHA256SUMS", sums.length, member -> member.write(sums));
+    writeMember(
+        gzip, takenAt, "SHA256SUMS.sealed", sealedSums.length, member -> member.write(sealedSums));
     gzip.write(new byte[2 * BLOCK_BYTES]);
     gzip.finish();
   }
 
   /** Writes one file to the tar archive, and returns the SHA-256 of its content. */
-  private static String member(
-      OutputStream out, Instant time, String name, long sizeBytes, State content)
+  private static String writeMember(
+      OutputStream out, Instant time, String name, long sizeBytes, ContentWriter content)
       throws IOException {
     out.write(header(name, sizeBytes, time));
     MessageDigest sha256 = Sha256.newDigest();
@@ -87,7 +94,7 @@ public final class ArchiveWriter {
     put(header, 100, "0000600\0");
     put(header, 108, "0000000\0");
     put(header, 116, "0000000\0");
-    if (sizeBytes <= MAX_OCTAL) {
+    if (sizeBytes <= MAX_OCTAL_SIZE) {
       put(header, 124, "%011o\0".formatted(sizeBytes));
     } else {
       // The high bit marks a binary (base-256) size.

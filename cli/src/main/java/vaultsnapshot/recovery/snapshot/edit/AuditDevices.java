@@ -17,13 +17,13 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
  * ConfigFileDeclarations}).
  */
 public final class AuditDevices {
-  private static final String NEEDED =
+  private static final String MUST_BE_WRITABLE_MESSAGE =
       "Each node must be able to write to these audit devices, or Vault will reject all"
           + " requests";
 
-  private static final List<String> TABLES = List.of("core/audit", "core/local-audit");
+  private static final List<String> TABLE_KEYS = List.of("core/audit", "core/local-audit");
 
-  private static final String SALTS = "audit/";
+  private static final String SALT_PREFIX = "audit/";
 
   private AuditDevices() {}
 
@@ -34,7 +34,7 @@ public final class AuditDevices {
   static void takeFrom(
       OpenSnapshot target, OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
       throws IOException {
-    for (String table : TABLES) {
+    for (String table : TABLE_KEYS) {
       if (snapshot
           .keyring()
           .canDecrypt(table, snapshot.coreEntries().getOrDefault(table, new byte[0]))) {
@@ -43,12 +43,16 @@ public final class AuditDevices {
                 device -> report.addLeftOut("The source cluster's audit devices", path(device)));
       }
     }
-    changes.takeFrom(target, TABLES);
-    describe(target).forEach(device -> report.addExternalRequirement(NEEDED, device));
-    changes.remove(SALTS);
-    try (EntryReader salts = new EntryReader(target.archive().open())) {
-      while (salts.next(SALTS)) {
-        target.keyring().tryDecrypt(salts).ifPresent(salt -> changes.put(salts.key(), salt));
+    changes.takeFrom(target, TABLE_KEYS);
+    describeAll(target)
+        .forEach(device -> report.addExternalRequirement(MUST_BE_WRITABLE_MESSAGE, device));
+    changes.remove(SALT_PREFIX);
+    try (EntryReader saltReader = new EntryReader(target.archive().open())) {
+      while (saltReader.next(SALT_PREFIX)) {
+        target
+            .keyring()
+            .tryDecrypt(saltReader)
+            .ifPresent(salt -> changes.put(saltReader.key(), salt));
       }
     }
   }
@@ -58,23 +62,25 @@ public final class AuditDevices {
    * them. A device stays unless it conflicts with the target's configuration file, or only the
    * source cluster's configuration file declares it.
    *
-   * @param declared the audit devices in the target's configuration file
+   * @param declaredDevices the audit devices in the target's configuration file
    */
-  static void filter(
+  static void removeUnrestorable(
       OpenSnapshot snapshot,
-      List<JsonObject> declared,
+      List<JsonObject> declaredDevices,
       ChangedEntries changes,
       RewriteReport report)
       throws IOException {
-    for (String table : TABLES) {
+    for (String table : TABLE_KEYS) {
 
-      List<JsonObject> stored = devices(snapshot, table);
-      List<JsonObject> kept = new ArrayList<>();
-      for (JsonObject device : stored) {
+      List<JsonObject> storedDevices = devices(snapshot, table);
+      List<JsonObject> keptDevices = new ArrayList<>();
+      for (JsonObject device : storedDevices) {
         if (isDeclaredInConfigFile(device)
-            && declared.stream().anyMatch(own -> isSame(own, device))) {
-          kept.add(device);
-        } else if (declared.stream().anyMatch(own -> overlap(own, device))) {
+            && declaredDevices.stream()
+                .anyMatch(targetDevice -> haveSameSettings(targetDevice, device))) {
+          keptDevices.add(device);
+        } else if (declaredDevices.stream()
+            .anyMatch(targetDevice -> pathsOverlap(targetDevice, device))) {
           report.addLeftOut(
               "Audit devices that conflict with those in this cluster's configuration file",
               path(device));
@@ -82,12 +88,12 @@ public final class AuditDevices {
           report.addLeftOut(
               "Audit devices declared in the source cluster's configuration file", path(device));
         } else {
-          kept.add(device);
-          report.addExternalRequirement(NEEDED, describe(device));
+          keptDevices.add(device);
+          report.addExternalRequirement(MUST_BE_WRITABLE_MESSAGE, describe(device));
         }
       }
-      if (kept.size() < stored.size()) {
-        changes.put(table, Json.of("type", "audit", "entries", kept));
+      if (keptDevices.size() < storedDevices.size()) {
+        changes.put(table, Json.of("type", "audit", "entries", keptDevices));
       }
     }
   }
@@ -96,7 +102,7 @@ public final class AuditDevices {
    * Returns whether two audit devices have the same settings. Every setting counts, because OpenBao
    * rejects any change to a device from its configuration file, even to the description.
    */
-  private static boolean isSame(JsonObject one, JsonObject other) {
+  private static boolean haveSameSettings(JsonObject one, JsonObject other) {
     return Stream.of("path", "type", "description")
             .allMatch(field ->
                 Json.text(one, field).orElse("").equals(Json.text(other, field).orElse("")))
@@ -108,7 +114,7 @@ public final class AuditDevices {
    * Returns whether the path of either audit device is a prefix of the other's path. The server
    * rejects such a pair of devices.
    */
-  private static boolean overlap(JsonObject one, JsonObject other) {
+  private static boolean pathsOverlap(JsonObject one, JsonObject other) {
     return path(one).startsWith(path(other)) || path(other).startsWith(path(one));
   }
 
@@ -116,37 +122,37 @@ public final class AuditDevices {
    * Describes the cluster's audit devices that a restore removes. The server recreates those that
    * its configuration file declares.
    */
-  public static List<String> missingIn(OpenSnapshot snapshot, OpenSnapshot cluster)
+  public static List<String> describeMissingIn(OpenSnapshot snapshot, OpenSnapshot cluster)
       throws IOException {
-    List<String> missing = new ArrayList<>();
-    for (String table : TABLES) {
+    List<String> missingDevices = new ArrayList<>();
+    for (String table : TABLE_KEYS) {
       devices(cluster, table).stream()
           .filter(device -> !isDeclaredInConfigFile(device))
-          .forEach(device -> missing.add(describe(device)));
+          .forEach(device -> missingDevices.add(describe(device)));
     }
-    missing.removeAll(describe(snapshot));
-    return missing;
+    missingDevices.removeAll(describeAll(snapshot));
+    return missingDevices;
   }
 
   static List<JsonObject> declaredIn(OpenSnapshot cluster) throws IOException {
-    List<JsonObject> declared = new ArrayList<>();
-    for (String table : TABLES) {
+    List<JsonObject> declaredDevices = new ArrayList<>();
+    for (String table : TABLE_KEYS) {
       devices(cluster, table).stream()
           .filter(AuditDevices::isDeclaredInConfigFile)
-          .forEach(declared::add);
+          .forEach(declaredDevices::add);
     }
-    return declared;
+    return declaredDevices;
   }
 
   /**
    * Returns the path of each audit device in a snapshot, with the file or address that it logs to.
    */
-  public static List<String> describe(OpenSnapshot cluster) throws IOException {
-    List<String> all = new ArrayList<>();
-    for (String table : TABLES) {
-      devices(cluster, table).forEach(device -> all.add(describe(device)));
+  public static List<String> describeAll(OpenSnapshot cluster) throws IOException {
+    List<String> descriptions = new ArrayList<>();
+    for (String table : TABLE_KEYS) {
+      devices(cluster, table).forEach(device -> descriptions.add(describe(device)));
     }
-    return all;
+    return descriptions;
   }
 
   /**

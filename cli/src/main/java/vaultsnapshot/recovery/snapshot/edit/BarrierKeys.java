@@ -13,20 +13,21 @@ import vaultsnapshot.recovery.snapshot.storage.TestCopyKeys;
 
 /** Gives a rewritten snapshot its root key and keyring, under the target cluster's seal. */
 final class BarrierKeys {
-  private static final String VAULT_ROOT_KEY = "core/master";
-  private static final String OPENBAO_ROOT_KEY = "core/root-key";
+  private static final String VAULT_ROOT_KEY_ENTRY = "core/master";
+  private static final String OPENBAO_ROOT_KEY_ENTRY = "core/root-key";
 
   /** For two minutes after a rotation, standbys find the new encryption key under this prefix. */
-  private static final String UPGRADES = "core/upgrade/";
+  private static final String UPGRADE_PREFIX = "core/upgrade/";
 
   private BarrierKeys() {}
 
   /** Keeps the snapshot's keys, so that its clients' batch tokens stay valid. */
-  static ChangedEntries keep(OpenSnapshot snapshot, OpenSnapshot target) throws IOException {
+  static ChangedEntries resealForMove(OpenSnapshot snapshot, OpenSnapshot target)
+      throws IOException {
     ChangedEntries changes = new ChangedEntries(snapshot);
     changes.putRaw(
         SealedSnapshot.ROOT_KEY_ENTRY,
-        Optional.of(target.sealKeys().encrypt(snapshot.keyMaterial().rootKeys())));
+        Optional.of(target.sealKeys().encrypt(snapshot.keyMaterial().rootKeyJson())));
     return changes;
   }
 
@@ -34,33 +35,34 @@ final class BarrierKeys {
   static ChangedEntries deriveForTestCopy(OpenSnapshot snapshot, OpenSnapshot target)
       throws IOException {
     TestCopyKeys keys = target.testCopyKeys();
-    byte[] sourceRootKey = SealedSnapshot.parseRootKey(snapshot.keyMaterial().rootKeys());
+    byte[] sourceRootKey = SealedSnapshot.parseRootKey(snapshot.keyMaterial().rootKeyJson());
     byte[] rootKey = keys.derive(sourceRootKey);
-    byte[] rootKeys = SealedSnapshot.serializeRootKey(rootKey);
+    byte[] rootKeyJson = SealedSnapshot.serializeRootKey(rootKey);
     try {
-      byte[] keyring =
-          keys.keyringEntry(
-              Objects.requireNonNull(snapshot.coreEntries().get(Keyring.ENTRY)), sourceRootKey);
+      byte[] keyringEntry =
+          keys.deriveKeyringEntry(
+              Objects.requireNonNull(snapshot.coreEntries().get(Keyring.ENTRY_KEY)), sourceRootKey);
       ChangedEntries changes =
-          new ChangedEntries(snapshot, Optional.of(new Keyring(keyring, rootKey)));
-      List.of(VAULT_ROOT_KEY, OPENBAO_ROOT_KEY, UPGRADES).forEach(changes::remove);
-      changes.putRaw(Keyring.ENTRY, Optional.of(keyring));
+          new ChangedEntries(snapshot, Optional.of(new Keyring(keyringEntry, rootKey)));
+      List.of(VAULT_ROOT_KEY_ENTRY, OPENBAO_ROOT_KEY_ENTRY, UPGRADE_PREFIX)
+          .forEach(changes::remove);
+      changes.putRaw(Keyring.ENTRY_KEY, Optional.of(keyringEntry));
       changes.putRaw(
-          SealedSnapshot.ROOT_KEY_ENTRY, Optional.of(target.sealKeys().encrypt(rootKeys)));
-      changes.put(rootKeyRecordOf(target), TestCopyKeys.rootKeyRecord(rootKey));
+          SealedSnapshot.ROOT_KEY_ENTRY, Optional.of(target.sealKeys().encrypt(rootKeyJson)));
+      changes.put(rootKeyStorageKeyOf(target), TestCopyKeys.rootKeyRecord(rootKey));
       return changes;
     } finally {
-      List.of(sourceRootKey, rootKey, rootKeys).forEach(key -> Arrays.fill(key, (byte) 0));
+      List.of(sourceRootKey, rootKey, rootKeyJson).forEach(key -> Arrays.fill(key, (byte) 0));
     }
   }
 
-  private static String rootKeyRecordOf(OpenSnapshot target) throws IOException {
+  private static String rootKeyStorageKeyOf(OpenSnapshot target) throws IOException {
     // Early versions of OpenBao use Vault's name.
-    boolean hasVaultsName =
-        target.coreEntries().containsKey(VAULT_ROOT_KEY)
-            && !target.coreEntries().containsKey(OPENBAO_ROOT_KEY);
-    return ServerVersion.of(target).isOpenBao() && !hasVaultsName
-        ? OPENBAO_ROOT_KEY
-        : VAULT_ROOT_KEY;
+    boolean usesVaultStorageKey =
+        target.coreEntries().containsKey(VAULT_ROOT_KEY_ENTRY)
+            && !target.coreEntries().containsKey(OPENBAO_ROOT_KEY_ENTRY);
+    return ServerVersion.of(target).isOpenBao() && !usesVaultStorageKey
+        ? OPENBAO_ROOT_KEY_ENTRY
+        : VAULT_ROOT_KEY_ENTRY;
   }
 }

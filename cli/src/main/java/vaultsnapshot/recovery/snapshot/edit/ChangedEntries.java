@@ -29,21 +29,21 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
    * The removed storage keys and prefixes. No element lies under another element's prefix, so a
    * single {@code floor} lookup shows whether a storage key is removed.
    */
-  private final NavigableSet<String> removed = new TreeSet<>();
+  private final NavigableSet<String> removedKeys = new TreeSet<>();
 
   /**
    * The writers of the new entries, by storage key or prefix, in the order of a snapshot archive.
    */
-  private final TreeMap<byte[], RewrittenArchive.EntryWriter> added =
+  private final TreeMap<byte[], RewrittenArchive.EntryWriter> addedWriters =
       new TreeMap<>(Arrays::compareUnsigned);
 
   /**
    * The size of each new entry's stored value, by storage key. Entries that are streamed for a
    * whole prefix aren't included.
    */
-  private final Map<String, Integer> addedBytes = new HashMap<>();
+  private final Map<String, Integer> addedValueBytes = new HashMap<>();
 
-  private Optional<DroppedTokens> tokens = Optional.empty();
+  private Optional<DroppedTokens> droppedTokens = Optional.empty();
 
   ChangedEntries(OpenSnapshot snapshot) {
     this(snapshot, Optional.empty());
@@ -55,8 +55,8 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
     this.snapshot = KnownDamage.withDamagedRecords(snapshot);
   }
 
-  void removeTokens(DroppedTokens dropped) {
-    tokens = Optional.of(dropped);
+  void removeTokens(DroppedTokens tokensToDrop) {
+    droppedTokens = Optional.of(tokensToDrop);
   }
 
   /**
@@ -64,7 +64,7 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
    * are streamed for a whole prefix don't count.
    */
   boolean isDropped(String key) {
-    return isRemovedOrReplaced(key) && !addedBytes.containsKey(key);
+    return isRemovedOrReplaced(key) && !addedValueBytes.containsKey(key);
   }
 
   /** Removes one entry, or everything under a prefix if the key ends with a slash. */
@@ -74,9 +74,9 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
     }
     if (key.endsWith("/")) {
       // '0' is the character after '/', so this range covers everything under the prefix.
-      removed.subSet(key, key.substring(0, key.length() - 1) + "0").clear();
+      removedKeys.subSet(key, key.substring(0, key.length() - 1) + "0").clear();
     }
-    removed.add(key);
+    removedKeys.add(key);
   }
 
   /**
@@ -87,13 +87,13 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
     remove(key);
     if (value.isPresent()) {
       putStreamed(key, out -> RewrittenArchive.writeEntry(out, key, value.get()));
-      addedBytes.put(key, value.get().length);
+      addedValueBytes.put(key, value.get().length);
     }
   }
 
   /** Returns the size of the value that was added under this storage key, if there is one. */
-  Optional<Integer> addedBytes(String key) {
-    return Optional.ofNullable(addedBytes.get(key));
+  Optional<Integer> addedValueBytes(String key) {
+    return Optional.ofNullable(addedValueBytes.get(key));
   }
 
   /**
@@ -102,7 +102,7 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
    */
   void putStreamed(String prefix, RewrittenArchive.EntryWriter entries) {
     remove(prefix);
-    added.put(prefix.getBytes(StandardCharsets.UTF_8), entries);
+    addedWriters.put(prefix.getBytes(StandardCharsets.UTF_8), entries);
   }
 
   /**
@@ -123,17 +123,17 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
    */
   void takeFrom(OpenSnapshot target, Collection<String> keys) throws IOException {
     for (String key : keys) {
-      byte[] stored = target.coreEntries().get(key);
-      if (stored != null && Keyring.isEncrypted(stored)) {
-        put(key, target.keyring().decrypt(key, stored));
+      byte[] storedValue = target.coreEntries().get(key);
+      if (storedValue != null && Keyring.isEncrypted(storedValue)) {
+        put(key, target.keyring().decrypt(key, storedValue));
       } else {
-        putRaw(key, Optional.ofNullable(stored));
+        putRaw(key, Optional.ofNullable(storedValue));
       }
     }
   }
 
   boolean isEmpty() {
-    return removed.isEmpty();
+    return removedKeys.isEmpty();
   }
 
   /**
@@ -141,11 +141,12 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
    * because it was removed or replaced.
    */
   boolean isRemovedOrReplaced(String key) {
-    if (tokens.isPresent() && tokens.get().contains(key)) {
+    if (droppedTokens.isPresent() && droppedTokens.get().coversKey(key)) {
       return true;
     }
-    String before = removed.floor(key);
-    return before != null && (before.endsWith("/") ? key.startsWith(before) : key.equals(before));
+    String floorKey = removedKeys.floor(key);
+    return floorKey != null
+        && (floorKey.endsWith("/") ? key.startsWith(floorKey) : key.equals(floorKey));
   }
 
   @Override
@@ -160,13 +161,14 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
   }
 
   private void write(OutputStream out, Optional<Keyring> keyring) throws IOException {
-    TreeMap<byte[], RewrittenArchive.EntryWriter> pending = new TreeMap<>(added);
+    TreeMap<byte[], RewrittenArchive.EntryWriter> pendingWriters = new TreeMap<>(addedWriters);
     try (EntryReader reader = new EntryReader(snapshot.archive().open())) {
       while (reader.next("")) {
         String key = reader.key();
         byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
-        while (!pending.isEmpty() && Arrays.compareUnsigned(pending.firstKey(), keyBytes) < 0) {
-          pending.pollFirstEntry().getValue().writeTo(out);
+        while (!pendingWriters.isEmpty()
+            && Arrays.compareUnsigned(pendingWriters.firstKey(), keyBytes) < 0) {
+          pendingWriters.pollFirstEntry().getValue().writeTo(out);
         }
         if (!isRemovedOrReplaced(key)) {
           RewrittenArchive.writeEntry(
@@ -177,8 +179,8 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
         }
       }
     }
-    for (RewrittenArchive.EntryWriter last : pending.values()) {
-      last.writeTo(out);
+    for (RewrittenArchive.EntryWriter remainingWriter : pendingWriters.values()) {
+      remainingWriter.writeTo(out);
     }
   }
 }

@@ -23,7 +23,7 @@ public final class ConfigFileDeclarations {
       new ConfigFileDeclarations(List.of(), List.of());
 
   /** The audit devices, whose options can contain passwords. */
-  private final List<JsonObject> devices;
+  private final List<JsonObject> auditDevices;
 
   private final List<Plugin> plugins;
 
@@ -31,8 +31,8 @@ public final class ConfigFileDeclarations {
    * Creates the declarations. The audit devices can be in the storage format or in the API's
    * format.
    */
-  public ConfigFileDeclarations(List<JsonObject> devices, List<Plugin> plugins) {
-    this.devices = devices;
+  public ConfigFileDeclarations(List<JsonObject> auditDevices, List<Plugin> plugins) {
+    this.auditDevices = auditDevices;
     this.plugins = plugins;
   }
 
@@ -41,14 +41,14 @@ public final class ConfigFileDeclarations {
    *
    * @param archive the snapshot without those records, or empty if nothing had to be removed
    */
-  public record WithoutConflicts(Optional<RewrittenArchive> archive, RewriteReport report) {}
+  public record ConflictRemoval(Optional<RewrittenArchive> archive, RewriteReport report) {}
 
   /** Returns what the server's configuration file declared when the snapshot was taken. */
   public static ConfigFileDeclarations readFrom(OpenSnapshot snapshot) throws IOException {
     List<Plugin> plugins = new ArrayList<>();
     for (Plugin plugin : Plugin.registeredIn(snapshot.coreEntries().keySet())) {
       if (snapshot
-          .coreJson(plugin.registration())
+          .coreJson(plugin.registrationKey())
           .filter(ConfigFileDeclarations::isDeclared)
           .isPresent()) {
         plugins.add(plugin);
@@ -65,29 +65,29 @@ public final class ConfigFileDeclarations {
     return Json.flag(registration, "declarative").orElse(false);
   }
 
-  List<JsonObject> devices() {
-    return devices;
+  List<JsonObject> auditDevices() {
+    return auditDevices;
   }
 
   public boolean isEmpty() {
-    return devices.isEmpty() && plugins.isEmpty();
+    return auditDevices.isEmpty() && plugins.isEmpty();
   }
 
   /**
    * Returns the header of each {@code audit} and {@code plugin} block in the configuration file,
    * such as {@code audit "file" "main"}.
    */
-  public List<String> blocks() {
+  public List<String> blockHeaders() {
     return Stream.concat(
-            devices.stream()
+            auditDevices.stream()
                 .map(device ->
-                    block(
+                    blockHeader(
                         "audit",
                         Json.text(device, "type").orElse(""),
                         Json.text(device, "path").orElse("").replaceFirst("/$", ""))),
             plugins.stream()
                 .map(plugin ->
-                    block(
+                    blockHeader(
                         "plugin",
                         plugin.name().replaceFirst("/.*", ""),
                         plugin.name().replaceFirst(".*?/", ""))))
@@ -95,7 +95,7 @@ public final class ConfigFileDeclarations {
         .toList();
   }
 
-  private static String block(String keyword, String type, String name) {
+  private static String blockHeader(String keyword, String type, String name) {
     return Printable.escapeLine("%s \"%s\" \"%s\"".formatted(keyword, type, name));
   }
 
@@ -104,19 +104,19 @@ public final class ConfigFileDeclarations {
    * declarations. Unlike a rewrite for another cluster, this keeps the snapshot's seal and adds no
    * root tokens.
    *
-   * @param keepRecoveryKeysOf a fresh snapshot of the cluster, if it is to keep its {@link
+   * @param recoveryKeySource a fresh snapshot of the cluster, if it is to keep its {@link
    *     RecoveryKeys}
    */
-  public WithoutConflicts removeConflicts(
-      OpenSnapshot snapshot, Optional<OpenSnapshot> keepRecoveryKeysOf) throws IOException {
+  public ConflictRemoval removeConflicts(
+      OpenSnapshot snapshot, Optional<OpenSnapshot> recoveryKeySource) throws IOException {
     ChangedEntries changes = new ChangedEntries(snapshot);
     RewriteReport report = new RewriteReport();
-    AuditDevices.filter(snapshot, devices, changes, report);
-    filterPlugins(snapshot, changes, report);
-    if (keepRecoveryKeysOf.isPresent()) {
-      RecoveryKeys.keep(keepRecoveryKeysOf.get(), snapshot, changes, report);
+    AuditDevices.removeUnrestorable(snapshot, auditDevices, changes, report);
+    removeConflictingPlugins(snapshot, changes, report);
+    if (recoveryKeySource.isPresent()) {
+      RecoveryKeys.keepCurrent(recoveryKeySource.get(), snapshot, changes, report);
     }
-    return new WithoutConflicts(
+    return new ConflictRemoval(
         changes.isEmpty()
             ? Optional.empty()
             : Optional.of(new RewrittenArchive(snapshot, snapshot, changes)),
@@ -127,19 +127,19 @@ public final class ConfigFileDeclarations {
    * Removes from the snapshot each plugin registration that is declared in the configuration file
    * of either the source cluster or the target cluster, but not in both.
    */
-  void filterPlugins(OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
+  void removeConflictingPlugins(OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
       throws IOException {
-    List<Plugin> declaredThen = readFrom(snapshot).plugins;
+    List<Plugin> sourcePlugins = readFrom(snapshot).plugins;
     for (Plugin plugin : Plugin.registeredIn(snapshot.coreEntries().keySet())) {
       // Skip the registrations that the rewrite has already replaced with the target's own.
-      if (plugins.contains(plugin) != declaredThen.contains(plugin)
-          && !changes.isRemovedOrReplaced(plugin.registration())) {
-        changes.remove(plugin.registration());
+      if (plugins.contains(plugin) != sourcePlugins.contains(plugin)
+          && !changes.isRemovedOrReplaced(plugin.registrationKey())) {
+        changes.remove(plugin.registrationKey());
         report.addLeftOut(
             plugins.contains(plugin)
                 ? "Plugin registrations that this cluster's configuration file already declares"
                 : "Plugins declared in the source cluster's configuration file",
-            plugin.title());
+            plugin.displayName());
       }
     }
   }

@@ -29,7 +29,7 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
  * <ul>
  *   <li>Every restore loses what the target can't run: mounts without a plugin, and namespaces in
  *       Vault Community.
- *   <li>Every {@linkplain #isCopy copy} also loses tokens, leases, static roles, and namespaces
+ *   <li>Every {@linkplain #isTestCopy copy} also loses tokens, leases, static roles, and namespaces
  *       with their own unseal keys.
  *   <li>An {@linkplain #isIsolated isolated} copy also loses the plugin catalog, login MFA, and all
  *       mounts that could contact external systems.
@@ -38,14 +38,14 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 record DataFilter(
     OpenSnapshot snapshot,
     Purpose purpose,
-    Plugin.Catalog plugins,
+    Plugin.Catalog targetCatalog,
     ChangedEntries changes,
     RewriteReport report,
     OrphanedQuotasAndLeases orphans) {
   private static final Pattern MOUNT_PREFIX =
       Pattern.compile("(namespaces/[^/]+/)?(sys/|(logical|auth)/[^/]+/)");
 
-  private static final String LEASES = "expire/id/";
+  private static final String LEASE_PREFIX = "expire/id/";
   private static final String CONTACTS_EXTERNAL_HEADING =
       "Mounts that aren't loaded, because they could contact external systems";
 
@@ -78,12 +78,12 @@ record DataFilter(
    * @param target a snapshot of the target cluster
    */
   void applyFor(OpenSnapshot target) throws IOException {
-    ServerVersion server = ServerVersion.of(target);
-    boolean isSameProduct = server.isOpenBao() == ServerVersion.of(snapshot).isOpenBao();
+    ServerVersion targetVersion = ServerVersion.of(target);
+    boolean isSameProduct = targetVersion.isOpenBao() == ServerVersion.of(snapshot).isOpenBao();
     Optional<ProductConversion> conversion =
         isSameProduct
             ? Optional.empty()
-            : Optional.of(new ProductConversion(server, changes, report));
+            : Optional.of(new ProductConversion(targetVersion, changes, report));
 
     if (isIsolated()) {
       removePluginCatalog();
@@ -91,18 +91,19 @@ record DataFilter(
       conversion.get().convertCatalog(snapshot);
     }
 
-    Map<String, KeptMount> kept = filterChildNamespaces(server);
+    Map<String, KeptMount> kept = filterChildNamespaces(targetVersion);
     kept.putAll(filterMounts(MountScope.root(target, isSameProduct)));
-    for (KeptMount each : kept.values()) {
-      conversion.ifPresent(products ->
-          products.reportUnsupportedTuning(each.mount(), each.namespace() + each.mount().path()));
+    for (KeptMount keptMount : kept.values()) {
+      conversion.ifPresent(converter ->
+          converter.reportUnsupportedTuning(
+              keptMount.mount(), keptMount.namespace() + keptMount.mount().path()));
     }
 
     filterEntries(kept, conversion);
   }
 
   /** Returns whether the source cluster keeps running. An isolated server is a copy too. */
-  private boolean isCopy() {
+  private boolean isTestCopy() {
     return purpose != Purpose.MOVE;
   }
 
@@ -111,9 +112,9 @@ record DataFilter(
   }
 
   private void removePluginCatalog() {
-    changes.remove(SnapshotRewriter.PLUGIN_CATALOG);
+    changes.remove(SnapshotRewriter.PLUGIN_CATALOG_PREFIX);
     changes.remove("core/plugin-runtime-catalog/");
-    if (!snapshot.coreKeysUnder(SnapshotRewriter.PLUGIN_CATALOG).isEmpty()) {
+    if (!snapshot.coreKeysUnder(SnapshotRewriter.PLUGIN_CATALOG_PREFIX).isEmpty()) {
       report.addLeftOut(CONTACTS_EXTERNAL_HEADING, "sys/plugins/");
     }
   }
@@ -121,20 +122,21 @@ record DataFilter(
   /**
    * Filters the namespaces below the root, and returns their remaining mounts by storage prefix.
    */
-  private Map<String, KeptMount> filterChildNamespaces(ServerVersion server) throws IOException {
+  private Map<String, KeptMount> filterChildNamespaces(ServerVersion targetVersion)
+      throws IOException {
     Map<String, KeptMount> kept = new HashMap<>();
     Set<String> keptPrefixes = new HashSet<>();
     for (Map.Entry<String, String> namespace :
         Namespace.storagePrefixesByPath(snapshot).entrySet()) {
       String path = namespace.getKey();
       String storagePrefix = namespace.getValue();
-      if (!server.isOpenBao()) {
+      if (!targetVersion.isOpenBao()) {
         report.addLeftOut("Namespaces, which Vault Community doesn't have", path);
         orphans.addLeftOut(path);
       } else if (!Namespace.hasSeparateKeyring(snapshot, storagePrefix)) {
         keptPrefixes.add(storagePrefix);
         kept.putAll(filterMounts(MountScope.child(path, storagePrefix)));
-      } else if (isCopy()) {
+      } else if (isTestCopy()) {
         // A copy must not get leases and static roles, and they can't be found without the
         // namespace's own unseal keys. So leave out the whole namespace.
         report.addLeftOut("Namespaces with their own unseal keys", path);
@@ -144,7 +146,7 @@ record DataFilter(
             "After the restore, unseal these namespaces with their own keys", path);
       }
     }
-    if (isCopy() || !server.isOpenBao()) {
+    if (isTestCopy() || !targetVersion.isOpenBao()) {
       removeNamespacesExcept(keptPrefixes);
     }
     return kept;
@@ -183,7 +185,7 @@ record DataFilter(
         removeMount(scope, mount);
       }
     }
-    if (isCopy()) {
+    if (isTestCopy()) {
       removeTokens(prefix, mounts);
     }
 
@@ -208,14 +210,14 @@ record DataFilter(
   }
 
   private PluginRequirements pluginRequirements() {
-    return new PluginRequirements(snapshot, plugins, changes, report);
+    return new PluginRequirements(snapshot, targetCatalog, changes, report);
   }
 
   private void removeMount(MountScope scope, Mount mount) {
     String path = scope.path() + mount.path();
     changes.remove(scope.storagePrefix() + mount.storagePrefix());
     orphans.addLeftOut(path);
-    changes.remove(scope.storagePrefix() + "sys/" + LEASES + mount.path());
+    changes.remove(scope.storagePrefix() + "sys/" + LEASE_PREFIX + mount.path());
     if (mount.isUserMounted()) {
       String reason =
           isIsolated() ? CONTACTS_EXTERNAL_HEADING : "Mounts that this cluster has no plugin for";
@@ -243,11 +245,11 @@ record DataFilter(
     }
     // The target can also run an external plugin that only the snapshot registers, because the
     // restore includes the plugin catalog.
-    String registration = SnapshotRewriter.PLUGIN_CATALOG + mount.plugin();
+    String registrationKey = SnapshotRewriter.PLUGIN_CATALOG_PREFIX + mount.pluginCatalogPath();
     return mount.needsNoCatalogEntry()
-        || !plugins.versions(mount.plugin()).isEmpty()
-        || snapshot.coreEntries().containsKey(registration)
-        || !snapshot.coreKeysUnder(registration + "/").isEmpty();
+        || !targetCatalog.versions(mount.pluginCatalogPath()).isEmpty()
+        || snapshot.coreEntries().containsKey(registrationKey)
+        || !snapshot.coreKeysUnder(registrationKey + "/").isEmpty();
   }
 
   private void filterEntries(Map<String, KeptMount> kept, Optional<ProductConversion> conversion)
@@ -256,7 +258,7 @@ record DataFilter(
       while (reader.next("")) {
         try {
           filterEntry(reader, kept, conversion);
-        } catch (DamagedArchiveException damaged) {
+        } catch (DamagedArchiveException damagedRecord) {
           // Leave the damaged record as it is. RecordCheck separately decides whether a snapshot
           // with this damage may be restored.
         }
@@ -268,34 +270,34 @@ record DataFilter(
       EntryReader reader, Map<String, KeptMount> kept, Optional<ProductConversion> conversion)
       throws IOException {
     String key = reader.key();
-    orphans.filterRateLimit(reader);
-    if (!isCopy()) {
+    orphans.removeIfOrphanedQuota(reader);
+    if (!isTestCopy()) {
       orphans.reportIfOrphanedLease(key);
     }
     Matcher mountPrefix = MOUNT_PREFIX.matcher(key);
-    KeptMount owner = mountPrefix.lookingAt() ? kept.get(mountPrefix.group()) : null;
-    if (owner == null) {
-      conversion.ifPresent(products -> products.convertOther(key));
+    KeptMount owningMount = mountPrefix.lookingAt() ? kept.get(mountPrefix.group()) : null;
+    if (owningMount == null) {
+      conversion.ifPresent(converter -> converter.convertOutsideMounts(key));
       return;
     }
     MountEntry entry =
         new MountEntry(
-            owner.mount(),
-            owner.namespace() + owner.mount().path(),
+            owningMount.mount(),
+            owningMount.namespace() + owningMount.mount().path(),
             mountPrefix.group(),
             key.substring(mountPrefix.end()),
             () -> snapshot.keyring().decrypt(key, reader.value()));
-    if (entry.is("database", "config/")) {
+    if (entry.hasTypeAndPrefix("database", "config/")) {
       JsonObject connection = entry.json();
       pluginRequirements()
           .reportFor(
               new Plugin(
                   "database/" + Json.text(connection, "plugin_name").orElse(""),
                   Json.text(connection, "plugin_version").orElse("")),
-              entry.pathIn("config/"));
+              entry.apiPathUnder("config/"));
     }
-    if (isCopy()) {
-      removeIfUnsafeInCopy(owner.namespace(), entry);
+    if (isTestCopy()) {
+      removeIfUnsafeInCopy(owningMount.namespace(), entry);
     }
     if (conversion.isPresent()) {
       conversion.get().convert(entry);
@@ -308,21 +310,22 @@ record DataFilter(
    * isolated copy also loses its login MFA, which can contact external systems.
    */
   private void removeIfUnsafeInCopy(String namespace, MountEntry entry) {
-    if (entry.is("system", LEASES)) {
+    if (entry.hasTypeAndPrefix("system", LEASE_PREFIX)) {
       changes.remove(entry.storagePrefix() + "expire/");
       // Report only the first segments of the lease's path, because the rest differs for each user
       // or role.
-      String issuer = entry.name().replaceFirst(LEASES + "((auth/)?([^/]+/){1,2}).*", "$1");
+      String issuer =
+          entry.relativeKey().replaceFirst(LEASE_PREFIX + "((auth/)?([^/]+/){1,2}).*", "$1");
       report.addLeftOut("Leases and expiring tokens that were issued by", namespace + issuer);
-    } else if (entry.mount().triggersExternalChanges(entry.name())) {
-      changes.remove(entry.key());
-      if (entry.name().startsWith("static-role")) {
+    } else if (entry.mount().triggersExternalChanges(entry.relativeKey())) {
+      changes.remove(entry.storageKey());
+      if (entry.relativeKey().startsWith("static-role")) {
         report.addLeftOut(
             "Static roles, which would rotate passwords that the source cluster uses",
             entry.mountPath() + "static-roles/");
       }
-    } else if (isIsolated() && entry.is("system", "login-mfa/")) {
-      changes.remove(entry.key());
+    } else if (isIsolated() && entry.hasTypeAndPrefix("system", "login-mfa/")) {
+      changes.remove(entry.storageKey());
       report.addLeftOut(CONTACTS_EXTERNAL_HEADING, namespace + "identity/mfa/");
     }
   }

@@ -20,14 +20,15 @@ public record DroppedLeases(List<DamagedRecord> leases) {
     Set<String> keys = leases.stream().map(DamagedRecord::key).collect(Collectors.toSet());
     DroppedTokens tokens = DroppedTokens.ofLeases(snapshot, keys::contains);
     return snapshot.withArchive(
-        new FilteredArchive(snapshot.archive(), key -> keys.contains(key) || tokens.contains(key)));
+        new FilteredArchive(
+            snapshot.archive(), key -> keys.contains(key) || tokens.coversKey(key)));
   }
 
   /**
    * Returns a restorable archive of a snapshot from which {@link #removeFrom} has removed damaged
    * leases. The archive is sealed with the snapshot's own seal.
    */
-  public static RewrittenArchive archiveOf(OpenSnapshot snapshot) throws IOException {
+  public static RewrittenArchive restorableArchiveOf(OpenSnapshot snapshot) throws IOException {
     return new RewrittenArchive(snapshot, snapshot, new ChangedEntries(snapshot));
   }
 

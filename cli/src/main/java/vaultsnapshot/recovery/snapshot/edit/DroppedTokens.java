@@ -23,9 +23,9 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * through its lease, and Vault 2.0 accepts a root token forever once its lease is gone.
  */
 final class DroppedTokens {
-  private static final String LEASES = "sys/expire/id/";
-  private static final String TOKENS = "sys/token/id/";
-  private static final String PARENTS = "sys/token/parent/";
+  private static final String LEASE_PREFIX = "sys/expire/id/";
+  private static final String TOKEN_ID_PREFIX = "sys/token/id/";
+  private static final String PARENT_INDEX_PREFIX = "sys/token/parent/";
   private static final Pattern TOKEN_PREFIXES =
       Pattern.compile("(namespaces/[^/]+/)?sys/(token/(id|accessor|parent)|expire/id)/");
 
@@ -33,7 +33,8 @@ final class DroppedTokens {
    * Matches the last segment of a storage key if it is the salted hash of a token or accessor,
    * optionally followed by a namespace ID. Group 1 is the first 64 bits of the hash.
    */
-  private static final Pattern HASH = Pattern.compile("h?([0-9a-f]{16})[0-9a-f]{24,}(\\..+)?");
+  private static final Pattern SALTED_HASH =
+      Pattern.compile("h?([0-9a-f]{16})[0-9a-f]{24,}(\\..+)?");
 
   private final OpenSnapshot snapshot;
   private final List<String> namespacePrefixes = new ArrayList<>(List.of(""));
@@ -53,28 +54,28 @@ final class DroppedTokens {
     }
   }
 
-  static DroppedTokens ofLeases(OpenSnapshot snapshot, Predicate<String> isDropped)
+  static DroppedTokens ofLeases(OpenSnapshot snapshot, Predicate<String> isLeaseDropped)
       throws IOException {
-    DroppedTokens dropped = new DroppedTokens(snapshot);
-    Set<Long> leases = new HashSet<>();
-    dropped.scan(
-        LEASES,
+    DroppedTokens droppedTokens = new DroppedTokens(snapshot);
+    Set<Long> leaseHashes = new HashSet<>();
+    droppedTokens.scanAllNamespaces(
+        LEASE_PREFIX,
         (key, _) -> {
-          if (isDropped.test(key)) {
-            hashIn(key).ifPresent(leases::add);
+          if (isLeaseDropped.test(key)) {
+            hashIn(key).ifPresent(leaseHashes::add);
           }
         });
-    if (!leases.isEmpty()) {
-      dropped.addWithDescendants(leases::contains);
+    if (!leaseHashes.isEmpty()) {
+      droppedTokens.addWithDescendants(leaseHashes::contains);
     }
-    return dropped;
+    return droppedTokens;
   }
 
   /**
    * Returns whether a storage key belongs to a dropped token: the token itself, its accessor, its
    * entry in the parent index, or its lease.
    */
-  boolean contains(String key) {
+  boolean coversKey(String key) {
     return !hashes.isEmpty()
         && TOKEN_PREFIXES.matcher(key).lookingAt()
         && hashIn(key).filter(hashes::contains).isPresent();
@@ -90,34 +91,36 @@ final class DroppedTokens {
 
   private void addWithDescendants(Predicate<Long> losesLease) throws IOException {
     addTokens(losesLease, token -> Json.wholeNumber(token, "ttl").orElse(0L) != 0);
-    Set<Long> descendants = new HashSet<>();
-    int known;
+    Set<Long> descendantHashes = new HashSet<>();
+    int previousCount;
     do {
-      known = hashes.size();
-      scan(
-          PARENTS,
+      previousCount = hashes.size();
+      scanAllNamespaces(
+          PARENT_INDEX_PREFIX,
           (key, _) -> {
-            if (contains(key.substring(0, key.lastIndexOf('/')))) {
-              hashIn(key).filter(hashes::add).ifPresent(descendants::add);
+            if (coversKey(key.substring(0, key.lastIndexOf('/')))) {
+              hashIn(key).filter(hashes::add).ifPresent(descendantHashes::add);
             }
           });
-    } while (hashes.size() > known);
-    if (!descendants.isEmpty()) {
-      addTokens(descendants::contains, _ -> true);
+    } while (hashes.size() > previousCount);
+    if (!descendantHashes.isEmpty()) {
+      addTokens(descendantHashes::contains, _ -> true);
     }
   }
 
-  private void addTokens(Predicate<Long> byHash, Predicate<JsonObject> byContent)
+  private void addTokens(Predicate<Long> hashFilter, Predicate<JsonObject> contentFilter)
       throws IOException {
     for (String namespace : namespacePrefixes) {
-      String saltKey = namespace + RootTokens.SALT;
-      byte[] salt = snapshot.readAll(Set.of(saltKey)).get(saltKey);
+      String saltKey = namespace + RootTokens.SALT_ENTRY;
+      byte[] salt = snapshot.readRecords(Set.of(saltKey)).get(saltKey);
       snapshot.scan(
-          List.of(namespace + TOKENS),
+          List.of(namespace + TOKEN_ID_PREFIX),
           (key, content) -> {
-            Optional<Long> hash = hashIn(key).filter(byHash);
+            Optional<Long> hash = hashIn(key).filter(hashFilter);
             Optional<JsonObject> token =
-                hash.isPresent() ? read(key, content).filter(byContent) : Optional.empty();
+                hash.isPresent()
+                    ? parseUnlessDamaged(key, content).filter(contentFilter)
+                    : Optional.empty();
             if (token.isPresent()) {
               hashes.add(hash.orElseThrow());
               if (salt != null) {
@@ -129,23 +132,23 @@ final class DroppedTokens {
     }
   }
 
-  private static Optional<JsonObject> read(String key, LazyContent<byte[]> token)
+  private static Optional<JsonObject> parseUnlessDamaged(String key, LazyContent<byte[]> token)
       throws IOException {
     try {
       return Optional.of(StoredJson.parse(key, token.read()));
-    } catch (DamagedArchiveException damaged) {
+    } catch (DamagedArchiveException damagedToken) {
       // Skip the damaged token, which no server would accept anyway.
       return Optional.empty();
     }
   }
 
-  private void scan(String prefix, OpenSnapshot.Visitor visitor) throws IOException {
+  private void scanAllNamespaces(String prefix, OpenSnapshot.Visitor visitor) throws IOException {
     snapshot.scan(
         namespacePrefixes.stream().map(namespace -> namespace + prefix).toList(), visitor);
   }
 
   private static Optional<Long> hashIn(String key) {
-    Matcher hash = HASH.matcher(key).region(key.lastIndexOf('/') + 1, key.length());
+    Matcher hash = SALTED_HASH.matcher(key).region(key.lastIndexOf('/') + 1, key.length());
     return hash.matches()
         ? Optional.of(HexFormat.fromHexDigitsToLong(hash.group(1)))
         : Optional.empty();

@@ -29,32 +29,37 @@ final class IdentityBuckets {
    * @throws ExplainedException if an entity or group has changed since the plan was made, or would
    *     share its name or an alias with another identity, for example after a login
    */
-  static Map<String, byte[]> applyChanges(OpenSnapshot paused, List<IdentityChange> changes)
-      throws IOException {
+  static Map<String, byte[]> computeChangedBuckets(
+      OpenSnapshot freshSnapshot, List<IdentityChange> changes) throws IOException {
     Map<String, byte[]> buckets = new HashMap<>();
-    for (Map.Entry<String, List<IdentityChange>> mount :
+    for (Map.Entry<String, List<IdentityChange>> mountChanges :
         changes.stream().collect(Collectors.groupingBy(IdentityChange::storagePrefix)).entrySet()) {
-      String prefix = mount.getKey();
-      IdentityStore before = IdentityStore.read(paused, prefix);
-      IdentityStore after = before.with(mount.getValue());
-      Set<String> duplicates = after.duplicates();
-      for (IdentityChange change : mount.getValue()) {
-        if (!change.appliesTo(before.get(change.id())) || duplicates.contains(change.id())) {
+      String prefix = mountChanges.getKey();
+      IdentityStore storeBefore = IdentityStore.read(freshSnapshot, prefix);
+      IdentityStore storeAfter = storeBefore.withChanges(mountChanges.getValue());
+      Set<String> duplicateIds = storeAfter.duplicateIds();
+      for (IdentityChange change : mountChanges.getValue()) {
+        if (!change.isUnchangedSincePlanning(storeBefore.get(change.id()))
+            || duplicateIds.contains(change.id())) {
           throw SnapshotMerge.changedSincePlanError(change.itemPath());
         }
       }
       for (IdentityBucket.Kind kind : IdentityBucket.Kind.values()) {
         Map<String, List<String>> idsByKey =
-            mount.getValue().stream()
+            mountChanges.getValue().stream()
                 .map(IdentityChange::id)
                 .filter(id ->
-                    storedIn(kind, before, id).isPresent() || storedIn(kind, after, id).isPresent())
-                .collect(Collectors.groupingBy(id -> prefix + kind.nameFor(id)));
-        Map<String, byte[]> stored = paused.readAll(idsByKey.keySet());
-        for (Map.Entry<String, List<String>> ids : idsByKey.entrySet()) {
-          String key = ids.getKey();
-          IdentityBucket bucket = IdentityBucket.read(key, stored.getOrDefault(key, new byte[0]));
-          ids.getValue().forEach(id -> bucket.put(kind, id, storedIn(kind, after, id)));
+                    storedMessage(kind, storeBefore, id).isPresent()
+                        || storedMessage(kind, storeAfter, id).isPresent())
+                .collect(Collectors.groupingBy(id -> prefix + kind.relativeKeyFor(id)));
+        Map<String, byte[]> storedBuckets = freshSnapshot.readRecords(idsByKey.keySet());
+        for (Map.Entry<String, List<String>> bucketIds : idsByKey.entrySet()) {
+          String key = bucketIds.getKey();
+          IdentityBucket bucket =
+              IdentityBucket.read(key, storedBuckets.getOrDefault(key, new byte[0]));
+          bucketIds
+              .getValue()
+              .forEach(id -> bucket.put(kind, id, storedMessage(kind, storeAfter, id)));
           buckets.put(key, bucket.toBytes(key.substring(prefix.length())));
         }
       }
@@ -62,8 +67,8 @@ final class IdentityBuckets {
     return buckets;
   }
 
-  private static Optional<ProtobufMessage> storedIn(
+  private static Optional<ProtobufMessage> storedMessage(
       IdentityBucket.Kind kind, IdentityStore store, String id) {
-    return store.get(id).flatMap(identity -> identity.storedIn(kind));
+    return store.get(id).flatMap(identity -> identity.messageForBucket(kind));
   }
 }

@@ -20,17 +20,17 @@ public final class MergeSourceCheck {
    * Fails unless the running cluster can trust and read the older snapshot's entries. Its {@link
    * Provenance} must allow a pause, and the server's version must support their format.
    *
-   * @param copied the storage prefixes of the entries that will be copied
+   * @param recoveredPrefixes the storage prefixes of the entries that will be copied
    */
-  public static void requireTrusted(OpenSnapshot current, OpenSnapshot older, List<String> copied)
-      throws IOException {
-    requireFromRunningCluster(current, older, copied);
+  public static void requireTrusted(
+      OpenSnapshot current, OpenSnapshot older, List<String> recoveredPrefixes) throws IOException {
+    requireFromRunningCluster(current, older, recoveredPrefixes);
     VersionGuard.between(older, current).requireReadableRoles();
   }
 
   /** Runs the checks of {@link #requireTrusted}, except that of the versions. */
   static Provenance requireFromRunningCluster(
-      OpenSnapshot current, OpenSnapshot older, List<String> copied) throws IOException {
+      OpenSnapshot current, OpenSnapshot older, List<String> recoveredPrefixes) throws IOException {
     Provenance provenance = Provenance.of(older, current);
     if (!provenance.allowsMergeIntoCluster()) {
       boolean hasUnknownKey =
@@ -40,18 +40,18 @@ public final class MergeSourceCheck {
               ? SealedSnapshot.TWO_SEAL_KEYS_MESSAGE
               : SealedSnapshot.OTHER_CLUSTER_MESSAGE);
     }
-    List<String> prefixes = new ArrayList<>(copied);
+    List<String> prefixes = new ArrayList<>(recoveredPrefixes);
     prefixes.add("core/mounts");
     // Only an authentic snapshot may bring records that the cluster's own keys don't decrypt.
-    Keyring trusted = provenance.isAuthentic() ? older.keyring() : current.keyring();
+    Keyring trustedKeyring = provenance.isAuthentic() ? older.keyring() : current.keyring();
     try (EntryReader reader = new EntryReader(older.archive().open())) {
       for (String prefix : EntryReader.inStoredOrder(prefixes)) {
         while (reader.next(prefix)) {
-          trusted.decrypt(reader.key(), reader.value());
+          trustedKeyring.decrypt(reader.key(), reader.value());
         }
       }
-    } catch (DamagedArchiveException otherKeys) {
-      throw new ExplainedException(SealedSnapshot.OTHER_CLUSTER_MESSAGE, otherKeys);
+    } catch (DamagedArchiveException decryptionFailure) {
+      throw new ExplainedException(SealedSnapshot.OTHER_CLUSTER_MESSAGE, decryptionFailure);
     }
     return provenance;
   }

@@ -23,24 +23,25 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
  * Verifies a merged snapshot, because Vault restores any entries, even those that keep it from ever
  * starting again.
  *
- * @param paused the snapshot that was taken during the pause, into which the changes were merged
+ * @param pausedSnapshot the snapshot that was taken during the pause, into which the changes were
+ *     merged
  * @param recoveredPrefixes the storage prefixes of the recovered mounts
  * @param recoveredRecords the entries that those prefixes must contain
- * @param contents the decrypted content that each changed record must have, by storage key, or
- *     empty for a deleted record
+ * @param expectedContents the decrypted content that each changed record must have, by storage key,
+ *     or empty for a deleted record
  */
 record MergeVerification(
-    OpenSnapshot paused,
+    OpenSnapshot pausedSnapshot,
     SnapshotMerge.MountChanges mountChanges,
     List<String> recoveredPrefixes,
     MountRecords recoveredRecords,
-    Map<String, Optional<byte[]>> contents) {
-  private static final Pattern TABLES = Pattern.compile(MountTables.STORAGE_KEY_REGEX);
+    Map<String, Optional<byte[]>> expectedContents) {
+  private static final Pattern MOUNT_TABLE_KEY = Pattern.compile(MountTables.STORAGE_KEY_REGEX);
 
   void requireCorrect(SealedSnapshot.Archive written) throws IOException {
-    try (OpenSnapshot merged = new SealedSnapshot(written).unsealWith(paused)) {
-      boolean areEntriesCorrect = hasExpectedEntries(merged);
-      boolean areTablesCorrect = hasExpectedMountTables(merged);
+    try (OpenSnapshot mergedSnapshot = new SealedSnapshot(written).unsealWith(pausedSnapshot)) {
+      boolean areEntriesCorrect = hasExpectedEntries(mergedSnapshot);
+      boolean areTablesCorrect = hasExpectedMountTables(mergedSnapshot);
       if (!areEntriesCorrect || !areTablesCorrect) {
         throw new ExplainedException(
             "Internal error: the data prepared for this recovery failed verification, so it wasn't sent to Vault. Please report this bug.");
@@ -48,14 +49,14 @@ record MergeVerification(
     }
   }
 
-  private boolean hasExpectedMountTables(OpenSnapshot merged) throws IOException {
-    boolean correct = true;
+  private boolean hasExpectedMountTables(OpenSnapshot mergedSnapshot) throws IOException {
+    boolean areAllCorrect = true;
     for (Map.Entry<String, List<Mount>> namespace : mountChanges.mountsByNamespace().entrySet()) {
-      List<Mount> expected = namespace.getValue();
-      List<Mount> found = new MountTables(merged, namespace.getKey()).mounts();
-      correct &= found.size() == expected.size() && found.containsAll(expected);
+      List<Mount> expectedMounts = namespace.getValue();
+      List<Mount> found = new MountTables(mergedSnapshot, namespace.getKey()).mounts();
+      areAllCorrect &= found.size() == expectedMounts.size() && found.containsAll(expectedMounts);
     }
-    return correct;
+    return areAllCorrect;
   }
 
   /**
@@ -63,65 +64,68 @@ record MergeVerification(
    * the paused snapshot's entries. It reads both snapshots side by side in a single pass, because
    * clients are blocked while it runs.
    */
-  private boolean hasExpectedEntries(OpenSnapshot merged) throws IOException {
-    Predicate<String> isRewritten = rewrittenKeys();
+  private boolean hasExpectedEntries(OpenSnapshot mergedSnapshot) throws IOException {
+    Predicate<String> isRewritten = rewrittenKeyFilter();
     Predicate<String> isCarriedOver =
         key -> !isRewritten.test(key) && !isUnderAny(mountChanges.removedPrefixes(), key);
-    MessageDigest recoveredHash = Sha256.newDigest();
-    OutputStream toHash = new DigestOutputStream(OutputStream.nullOutputStream(), recoveredHash);
+    MessageDigest recoveredDigest = Sha256.newDigest();
+    OutputStream hashingStream =
+        new DigestOutputStream(OutputStream.nullOutputStream(), recoveredDigest);
     Map<String, byte[]> foundContents = new HashMap<>();
 
-    try (EntryReader written = new EntryReader(merged.archive().open());
-        EntryReader original = new EntryReader(paused.archive().open())) {
+    try (EntryReader written = new EntryReader(mergedSnapshot.archive().open());
+        EntryReader pausedReader = new EntryReader(pausedSnapshot.archive().open())) {
       while (written.next("")) {
         String key = written.key();
         if (isUnderAny(recoveredPrefixes, key)) {
-          RewrittenArchive.writeEntry(toHash, written.serializedEntry());
+          RewrittenArchive.writeEntry(hashingStream, written.serializedEntry());
         }
-        if (contents.containsKey(key)) {
-          foundContents.put(key, merged.keyring().decrypt(key, written.value()));
+        if (expectedContents.containsKey(key)) {
+          foundContents.put(key, mergedSnapshot.keyring().decrypt(key, written.value()));
         }
         if (isRewritten.test(key)) {
           continue;
         }
         // Any other entry must be the next one that is carried over from the paused snapshot.
-        boolean hasOriginal = advanceTo(original, isCarriedOver);
-        if (!hasOriginal || !Arrays.equals(written.serializedEntry(), original.serializedEntry())) {
+        boolean hasOriginal = advanceTo(pausedReader, isCarriedOver);
+        if (!hasOriginal
+            || !Arrays.equals(written.serializedEntry(), pausedReader.serializedEntry())) {
           return false;
         }
       }
-      boolean lacksLastEntries = advanceTo(original, isCarriedOver);
+      boolean lacksLastEntries = advanceTo(pausedReader, isCarriedOver);
       if (lacksLastEntries) {
         return false;
       }
     }
-    return MessageDigest.isEqual(recoveredHash.digest(), recoveredRecords.hash())
+    return MessageDigest.isEqual(recoveredDigest.digest(), recoveredRecords.hash())
         && hasExpectedContents(foundContents);
   }
 
   private boolean hasExpectedContents(Map<String, byte[]> found) {
-    return contents.entrySet().stream()
+    return expectedContents.entrySet().stream()
         .allMatch(
             record -> Arrays.equals(record.getValue().orElse(null), found.get(record.getKey())));
   }
 
   /** Selects the storage keys that the merge writes, instead of copying them. */
-  private Predicate<String> rewrittenKeys() {
+  private Predicate<String> rewrittenKeyFilter() {
     List<String> corePrefixes =
         mountChanges.mountsByNamespace().keySet().stream().map(prefix -> prefix + "core/").toList();
     return key ->
         isUnderAny(recoveredPrefixes, key)
-            || key.startsWith(SnapshotMerge.RATE_LIMITS)
-            || (isUnderAny(corePrefixes, key) && TABLES.matcher(key).matches())
-            || contents.containsKey(key);
+            || key.startsWith(SnapshotMerge.RATE_LIMIT_PREFIX)
+            || (isUnderAny(corePrefixes, key) && MOUNT_TABLE_KEY.matcher(key).matches())
+            || expectedContents.containsKey(key);
   }
 
   /**
    * Moves the reader to the next entry whose storage key matches. Returns false if there is none.
    */
-  private static boolean advanceTo(EntryReader reader, Predicate<String> keys) throws IOException {
+  private static boolean advanceTo(EntryReader reader, Predicate<String> keyFilter)
+      throws IOException {
     while (reader.next("")) {
-      if (keys.test(reader.key())) {
+      if (keyFilter.test(reader.key())) {
         return true;
       }
     }

@@ -18,53 +18,60 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  *
  * @param replaceableMounts the current mounts at the same path that the recovered mount can
  *     replace, because they are empty or tainted (partly disabled)
- * @param obstacles an error message, with advice, for each conflict that blocks the recovery
+ * @param blockerMessages an error message, with advice, for each conflict that blocks the recovery
  */
-public record MountConflicts(List<NamespacedMount> replaceableMounts, List<String> obstacles) {
+public record MountConflicts(
+    List<NamespacedMount> replaceableMounts, List<String> blockerMessages) {
   /**
    * Finds the mounts and namespaces in the current cluster that conflict with a mount being
    * recovered.
    *
-   * @param movedAside the UUIDs of the current mounts that the plan moves to other paths, and that
-   *     therefore don't conflict
+   * @param movedAsideUuids the UUIDs of the current mounts that the plan moves to other paths, and
+   *     that therefore don't conflict
    */
   public static MountConflicts find(
-      SnapshotMounts current, NamespacedMount added, Set<String> movedAside) throws IOException {
-    List<NamespacedMount> remains = new ArrayList<>();
-    List<String> obstacles = new ArrayList<>();
-    String path = added.pathText();
+      SnapshotMounts current, NamespacedMount recoveredMount, Set<String> movedAsideUuids)
+      throws IOException {
+    List<NamespacedMount> replaceableMounts = new ArrayList<>();
+    List<String> blockerMessages = new ArrayList<>();
+    String path = recoveredMount.pathText();
     for (NamespacedMount other : current.all()) {
-      if (movedAside.contains(other.uuid())) {
+      if (movedAsideUuids.contains(other.uuid())) {
         continue;
       }
       if (other.pathText().equals(path)) {
         if (other.entry().isTainted()
-            || current.namespaceContaining(other).isEmpty(other.entry())) {
-          remains.add(other);
+            || current.namespaceContaining(other).isMountEmpty(other.entry())) {
+          replaceableMounts.add(other);
         } else {
-          obstacles.add(
-              inUse(other, current.countLeases(other), canRecoverItemsInto(other, added)));
+          blockerMessages.add(
+              pathInUseMessage(
+                  other, current.countLeases(other), canRecoverItemsInto(other, recoveredMount)));
         }
-      } else if (other.uuid().equals(added.uuid()) || other.accessor().equals(added.accessor())) {
-        obstacles.add(
+      } else if (other.uuid().equals(recoveredMount.uuid())
+          || other.accessor().equals(recoveredMount.accessor())) {
+        blockerMessages.add(
             Printable.escapeLine(
                 "The mount %s wasn't deleted. It was moved to %s. To get the old path back, use '%s move'."
-                    .formatted(added.entry().path(), other.pathText(), commandFor(other.entry()))));
+                    .formatted(
+                        recoveredMount.entry().path(),
+                        other.pathText(),
+                        commandFor(other.entry()))));
       } else if (overlap(other.pathText(), path)) {
-        obstacles.add(
+        blockerMessages.add(
             overlapMessage(other.pathText(), path)
                 + " Move the existing mount with '%s move', then retry."
                     .formatted(commandFor(other.entry())));
       }
     }
-    for (String namespace : current.snapshot().namespaces()) {
-      if (!added.namespacePrefix().startsWith(namespace) && overlap(namespace, path)) {
-        obstacles.add(
+    for (String namespace : current.snapshot().namespacePaths()) {
+      if (!recoveredMount.namespacePrefix().startsWith(namespace) && overlap(namespace, path)) {
+        blockerMessages.add(
             overlapMessage("the namespace " + namespace, path)
                 + " To read the mount's data without deleting that namespace, run 'vault-snapshot open'.");
       }
     }
-    return new MountConflicts(remains, obstacles);
+    return new MountConflicts(replaceableMounts, blockerMessages);
   }
 
   /**
@@ -88,10 +95,11 @@ public record MountConflicts(List<NamespacedMount> replaceableMounts, List<Strin
    * has its path. A recreated mount has different encryption keys and salts, so this works only for
    * the engine types whose items are recovered through the API.
    */
-  private static boolean canRecoverItemsInto(NamespacedMount current, NamespacedMount original) {
-    return current.uuid().equals(original.uuid())
-        || (current.entry().type().equals(original.entry().type())
-            && original.entry().typeWithoutNsPrefix().matches("kv|generic|transit|pki"));
+  private static boolean canRecoverItemsInto(
+      NamespacedMount current, NamespacedMount originalMount) {
+    return current.uuid().equals(originalMount.uuid())
+        || (current.entry().type().equals(originalMount.entry().type())
+            && originalMount.entry().typeWithoutNsPrefix().matches("kv|generic|transit|pki"));
   }
 
   /**
@@ -99,7 +107,8 @@ public record MountConflicts(List<NamespacedMount> replaceableMounts, List<Strin
    * has its path. The current mount isn't replaced, because it has newer data and newer passwords
    * for external systems.
    */
-  private static String inUse(NamespacedMount mount, long leases, boolean takesItems) {
+  private static String pathInUseMessage(
+      NamespacedMount mount, long leaseCount, boolean canRecoverItems) {
     Mount entry = mount.entry();
     String command = commandFor(entry);
     String namespace =
@@ -114,8 +123,8 @@ public record MountConflicts(List<NamespacedMount> replaceableMounts, List<Strin
         .formatted(
             Printable.escapeLine(entry.path()),
             entry.isAuthMethod() ? "tokens" : "leases",
-            leases,
-            takesItems
+            leaseCount,
+            canRecoverItems
                 ? " To keep the mount where it is, use 'recover' on individual items in it (without --whole)."
                 : "",
             command,

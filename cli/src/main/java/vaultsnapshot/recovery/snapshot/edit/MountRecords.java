@@ -26,13 +26,13 @@ final class MountRecords {
   private final OpenSnapshot older;
   private final Keyring clusterKeyring;
   private final List<String> prefixes;
-  private final Set<String> leftOut;
+  private final Set<String> leftOutKeys;
   private final Map<String, byte[]> valuesMarkedForRotation;
 
   /**
    * The records in a temporary file, by their mount's storage prefix, once they are re-encrypted.
    */
-  private final Map<String, RewrittenArchive.EntryWriter> staged = new HashMap<>();
+  private final Map<String, RewrittenArchive.EntryWriter> stagedWriters = new HashMap<>();
 
   private final long sizeBytes;
   private byte[] hash;
@@ -41,7 +41,7 @@ final class MountRecords {
    * Reads the records once, to get their size and hash.
    *
    * @param prefixes the storage prefixes of the mounts
-   * @param leftOut the storage keys of the records that aren't recovered
+   * @param leftOutKeys the storage keys of the records that aren't recovered
    * @param valuesMarkedForRotation the encrypted values that replace those of static roles and
    *     library check-outs, by storage key. They are marked as needing a rotation
    */
@@ -49,22 +49,26 @@ final class MountRecords {
       OpenSnapshot older,
       Keyring clusterKeyring,
       List<String> prefixes,
-      Set<String> leftOut,
+      Set<String> leftOutKeys,
       Map<String, byte[]> valuesMarkedForRotation)
       throws IOException {
     this.older = older;
     this.clusterKeyring = clusterKeyring;
     this.prefixes = EntryReader.inStoredOrder(prefixes);
-    this.leftOut = leftOut;
+    this.leftOutKeys = leftOutKeys;
     this.valuesMarkedForRotation = valuesMarkedForRotation;
-    RewrittenArchive.CountingOutputStream size = new RewrittenArchive.CountingOutputStream();
+    RewrittenArchive.CountingOutputStream byteCounter = new RewrittenArchive.CountingOutputStream();
     MessageDigest digest = Sha256.newDigest();
     try (EntryReader reader = new EntryReader(older.archive().open())) {
       for (String prefix : this.prefixes) {
-        copy(reader, prefix, EntryReader::serializedEntry, new DigestOutputStream(size, digest));
+        writeRecords(
+            reader,
+            prefix,
+            EntryReader::serializedEntry,
+            new DigestOutputStream(byteCounter, digest));
       }
     }
-    sizeBytes = size.count();
+    sizeBytes = byteCounter.count();
     hash = digest.digest();
   }
 
@@ -81,8 +85,8 @@ final class MountRecords {
    * If the cluster lacks one of the snapshot's keys, stores the records in the file, in a form that
    * the cluster can decrypt.
    */
-  void reencryptInto(StagedFile file) throws IOException {
-    if (clusterKeyring.contains(older.keyring())) {
+  void reencryptIfNeeded(StagedFile file) throws IOException {
+    if (clusterKeyring.hasAllKeysOf(older.keyring())) {
       return;
     }
     file.requireSpace(sizeBytes);
@@ -91,16 +95,16 @@ final class MountRecords {
     try (EntryReader reader = new EntryReader(older.archive().open())) {
       for (String prefix : prefixes) {
         long start = file.sizeBytes();
-        copy(reader, prefix, this::forCluster, out);
+        writeRecords(reader, prefix, this::entryReadableByCluster, out);
         out.flush();
         long length = file.sizeBytes() - start;
-        staged.put(prefix, to -> transfer(file.openAt(start), length, to));
+        stagedWriters.put(prefix, to -> transfer(file.openAt(start), length, to));
       }
     }
     hash = digest.digest();
   }
 
-  private byte[] forCluster(EntryReader record) {
+  private byte[] entryReadableByCluster(EntryReader record) {
     // Don't go by the term: in a copy, or after a rollback, one term has two different keys.
     return clusterKeyring.canDecrypt(record)
         ? record.serializedEntry()
@@ -108,23 +112,24 @@ final class MountRecords {
   }
 
   void writeTo(String prefix, OutputStream out) throws IOException {
-    if (!clusterKeyring.contains(older.keyring())) {
-      Objects.requireNonNull(staged.get(prefix), "The records weren't re-encrypted").writeTo(out);
+    if (!clusterKeyring.hasAllKeysOf(older.keyring())) {
+      Objects.requireNonNull(stagedWriters.get(prefix), "The records weren't re-encrypted")
+          .writeTo(out);
       return;
     }
     try (EntryReader reader = new EntryReader(older.archive().open())) {
-      copy(reader, prefix, EntryReader::serializedEntry, out);
+      writeRecords(reader, prefix, EntryReader::serializedEntry, out);
     }
   }
 
-  private void copy(
-      EntryReader reader, String prefix, Function<EntryReader, byte[]> entry, OutputStream to)
+  private void writeRecords(
+      EntryReader reader, String prefix, Function<EntryReader, byte[]> serializer, OutputStream to)
       throws IOException {
     while (reader.next(prefix)) {
-      if (!leftOut.contains(reader.key())) {
+      if (!leftOutKeys.contains(reader.key())) {
         byte[] value = valuesMarkedForRotation.get(reader.key());
         if (value == null) {
-          RewrittenArchive.writeEntry(to, entry.apply(reader));
+          RewrittenArchive.writeEntry(to, serializer.apply(reader));
         } else {
           RewrittenArchive.writeEntry(to, reader.key(), value);
         }
@@ -134,8 +139,9 @@ final class MountRecords {
 
   private static void transfer(InputStream from, long length, OutputStream to) throws IOException {
     byte[] buffer = new byte[1 << 16];
-    for (long left = length; left > 0; left -= buffer.length) {
-      to.write(buffer, 0, from.readNBytes(buffer, 0, (int) Math.min(left, buffer.length)));
+    for (long remainingBytes = length; remainingBytes > 0; remainingBytes -= buffer.length) {
+      to.write(
+          buffer, 0, from.readNBytes(buffer, 0, (int) Math.min(remainingBytes, buffer.length)));
     }
   }
 }

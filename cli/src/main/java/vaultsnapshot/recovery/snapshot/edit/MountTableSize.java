@@ -16,16 +16,16 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
  * The size of a snapshot's largest mount table. Vault stores each table as one storage entry, so
  * {@code max_entry_size} limits it.
  *
- * @param isNew whether the CLI built the table, so that it may exceed the limit without any Vault
- *     server having rejected it yet
+ * @param isBuiltByCli whether the CLI built the table, so that it may exceed the limit without any
+ *     Vault server having rejected it yet
  */
-public record MountTableSize(int bytes, boolean isNew) {
+public record MountTableSize(int bytes, boolean isBuiltByCli) {
   /** Reads the size of the largest mount table from a snapshot archive, and closes the stream. */
   public static MountTableSize read(InputStream archive) throws IOException {
     int largest = 0;
     try (EntryReader reader = new EntryReader(archive)) {
       while (reader.next("core/")) {
-        if (MountTables.TABLES.contains(reader.key())) {
+        if (MountTables.TABLE_KEYS.contains(reader.key())) {
           largest = Math.max(largest, reader.value().length);
         }
       }
@@ -37,24 +37,26 @@ public record MountTableSize(int bytes, boolean isNew) {
    * Returns the size that the largest mount table would have after adding these mounts to the root
    * namespace, replacing any mounts at the same paths.
    */
-  public static MountTableSize with(OpenSnapshot cluster, List<Mount> added) throws IOException {
+  public static MountTableSize afterAdding(OpenSnapshot cluster, List<Mount> addedMounts)
+      throws IOException {
     MountTables tables = new MountTables(cluster, "");
-    Set<String> paths = added.stream().map(Mount::path).collect(Collectors.toSet());
-    List<Mount> all = new ArrayList<>(tables.mounts());
-    all.removeIf(mount -> paths.contains(mount.path()));
-    all.addAll(added);
+    Set<String> paths = addedMounts.stream().map(Mount::path).collect(Collectors.toSet());
+    List<Mount> allMounts = new ArrayList<>(tables.mounts());
+    allMounts.removeIf(mount -> paths.contains(mount.path()));
+    allMounts.addAll(addedMounts);
     ChangedEntries changes = new ChangedEntries(cluster);
-    new MountTableWriter(tables, changes).write(all, tables.areSingleEntries());
+    new MountTableWriter(tables, changes).write(allMounts, tables.areSingleEntries());
     return afterChanges(cluster, changes);
   }
 
   static MountTableSize afterChanges(OpenSnapshot snapshot, ChangedEntries changes) {
     MountTableSize largest = new MountTableSize(0, false);
-    for (String table : MountTables.TABLES) {
-      Optional<Integer> written = changes.addedBytes(table);
-      int bytes = written.orElse(snapshot.coreEntries().getOrDefault(table, new byte[0]).length);
+    for (String table : MountTables.TABLE_KEYS) {
+      Optional<Integer> rewrittenBytes = changes.addedValueBytes(table);
+      int bytes =
+          rewrittenBytes.orElse(snapshot.coreEntries().getOrDefault(table, new byte[0]).length);
       if (bytes > largest.bytes()) {
-        largest = new MountTableSize(bytes, written.isPresent());
+        largest = new MountTableSize(bytes, rewrittenBytes.isPresent());
       }
     }
     return largest;

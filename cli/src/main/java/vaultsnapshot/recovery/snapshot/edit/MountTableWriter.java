@@ -21,45 +21,53 @@ record MountTableWriter(MountTables tables, ChangedEntries changes) {
    * storage entry, while OpenBao can also store each mount in an entry of its own. A mount stays in
    * its current entry if the target cluster can read it there.
    *
-   * @param forVault whether the target cluster reads only Vault's format
+   * @param needsVaultFormat whether the target cluster reads only Vault's format
    */
-  void write(List<Mount> mounts, boolean forVault) throws IOException {
-    for (String table : MountTables.TABLES) {
-      write(table, mounts.stream().filter(each -> each.table().equals(table)).toList(), forVault);
+  void write(List<Mount> mounts, boolean needsVaultFormat) throws IOException {
+    for (String table : MountTables.TABLE_KEYS) {
+      write(
+          table,
+          mounts.stream().filter(mount -> mount.table().equals(table)).toList(),
+          needsVaultFormat);
     }
   }
 
-  private void write(String table, List<Mount> wanted, boolean forVault) throws IOException {
+  private void write(String table, List<Mount> wantedMounts, boolean needsVaultFormat)
+      throws IOException {
     String tableKey = tables.storagePrefix() + table;
-    Map<String, List<Mount>> entries = tables.entries(table);
+    Map<String, List<Mount>> entries = tables.mountsByStorageKey(table);
     // First update the entry that holds a whole table, which is Vault's format.
-    List<Mount> before = entries.getOrDefault(tableKey, List.of());
-    List<Mount> inTable =
-        forVault ? wanted : before.stream().filter(Set.copyOf(wanted)::contains).toList();
-    boolean converted = forVault && !tables.areSingleEntries();
-    if (converted || !inTable.equals(before)) {
-      changes.put(tableKey, wholeTable(table, inTable, converted));
+    List<Mount> previousMounts = entries.getOrDefault(tableKey, List.of());
+    List<Mount> wholeTableMounts =
+        needsVaultFormat
+            ? wantedMounts
+            : previousMounts.stream().filter(Set.copyOf(wantedMounts)::contains).toList();
+    boolean isConverting = needsVaultFormat && !tables.areSingleEntries();
+    if (isConverting || !wholeTableMounts.equals(previousMounts)) {
+      changes.put(tableKey, serializeWholeTable(table, wholeTableMounts, isConverting));
     }
     // Give each mount that isn't in the whole-table entry an entry of its own, which is OpenBao's
     // format. Keep the existing entries of wanted mounts, and remove all other per-mount entries.
-    Set<Mount> single = new HashSet<>(wanted);
-    inTable.forEach(single::remove);
+    Set<Mount> separateMounts = new HashSet<>(wantedMounts);
+    wholeTableMounts.forEach(separateMounts::remove);
     entries.remove(tableKey);
-    entries.forEach((key, listed) -> {
-      if (!single.removeAll(listed)) {
+    entries.forEach((key, listedMounts) -> {
+      if (!separateMounts.removeAll(listedMounts)) {
         changes.remove(key);
       }
     });
-    single.forEach(mount -> changes.put(tableKey + "/" + mount.uuid(), mount.tableEntry()));
+    separateMounts.forEach(mount -> changes.put(tableKey + "/" + mount.uuid(), mount.tableEntry()));
   }
 
-  private static byte[] wholeTable(String table, List<Mount> mounts, boolean fromOpenBao)
+  private static byte[] serializeWholeTable(String table, List<Mount> mounts, boolean isFromOpenBao)
       throws IOException {
-    List<JsonObject> all = mounts.stream().map(mount -> mount.tableEntry().deepCopy()).toList();
-    if (fromOpenBao) {
-      all.forEach(mount -> mount.addProperty("namespace_id", "root"));
+    List<JsonObject> tableEntries =
+        mounts.stream().map(mount -> mount.tableEntry().deepCopy()).toList();
+    if (isFromOpenBao) {
+      tableEntries.forEach(mount -> mount.addProperty("namespace_id", "root"));
     }
-    JsonObject json = Json.of("type", table.endsWith("auth") ? "auth" : "mounts", "entries", all);
+    JsonObject json =
+        Json.of("type", table.endsWith("auth") ? "auth" : "mounts", "entries", tableEntries);
     ByteArrayOutputStream compressed = new ByteArrayOutputStream();
     compressed.write('G');
     try (OutputStream gzip = new GZIPOutputStream(compressed)) {

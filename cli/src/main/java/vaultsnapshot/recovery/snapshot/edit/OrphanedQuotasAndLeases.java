@@ -16,42 +16,42 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
  * restored.
  */
 final class OrphanedQuotasAndLeases {
-  private static final String RATE_LIMITS = "sys/quotas/rate-limit/";
-  private static final String LEASES = "sys/expire/id/";
+  private static final String RATE_LIMIT_PREFIX = "sys/quotas/rate-limit/";
+  private static final String LEASE_PREFIX = "sys/expire/id/";
 
   private final OpenSnapshot snapshot;
   private final ChangedEntries changes;
   private final RewriteReport report;
-  private final Set<String> leftOut = new HashSet<>();
+  private final Set<String> leftOutPaths = new HashSet<>();
 
   /** Namespace paths by storage prefix. */
-  private final Map<String, String> namespaces;
+  private final Map<String, String> namespacePathsByPrefix;
 
   OrphanedQuotasAndLeases(OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
       throws IOException {
     this.snapshot = snapshot;
     this.changes = changes;
     this.report = report;
-    namespaces =
+    namespacePathsByPrefix =
         Namespace.storagePrefixesByPath(snapshot).entrySet().stream()
             .collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey));
   }
 
   /** Records that a namespace or mount, such as {@code team/auth/ldap/}, isn't restored. */
   void addLeftOut(String path) {
-    leftOut.add(path);
+    leftOutPaths.add(path);
   }
 
   /**
    * Removes the reader's current entry if it is a rate limit quota for a mount or namespace that
    * isn't restored. The server would keep such a quota, but reject every update to it.
    */
-  void filterRateLimit(EntryReader entry) throws IOException {
+  void removeIfOrphanedQuota(EntryReader entry) throws IOException {
     String key = entry.key();
-    if (key.startsWith(RATE_LIMITS)) {
-      JsonObject limit = snapshot.decryptJson(key, entry.value());
+    if (key.startsWith(RATE_LIMIT_PREFIX)) {
+      JsonObject quota = snapshot.decryptJson(key, entry.value());
       String path =
-          Json.text(limit, "namespace_path").orElse("") + Json.text(limit, "mount_path").orElse("");
+          Json.text(quota, "namespace_path").orElse("") + Json.text(quota, "mount_path").orElse("");
       if (isLeftOut(path)) {
         changes.remove(key);
         report.addLeftOut("Rate limit quotas of mounts and namespaces that aren't restored", key);
@@ -65,20 +65,21 @@ final class OrphanedQuotasAndLeases {
    * tokens are removed with them.
    */
   void reportIfOrphanedLease(String key) {
-    int start = key.indexOf(LEASES);
-    if (start < 0 || key.startsWith("auth/", start + LEASES.length())) {
+    int start = key.indexOf(LEASE_PREFIX);
+    if (start < 0 || key.startsWith("auth/", start + LEASE_PREFIX.length())) {
       return;
     }
-    String namespace = start == 0 ? "" : namespaces.get(key.substring(0, start));
-    String issuer = namespace + key.substring(start + LEASES.length(), key.lastIndexOf('/') + 1);
-    if (namespace != null && isLeftOut(issuer)) {
+    String namespace = start == 0 ? "" : namespacePathsByPrefix.get(key.substring(0, start));
+    String issuingPath =
+        namespace + key.substring(start + LEASE_PREFIX.length(), key.lastIndexOf('/') + 1);
+    if (namespace != null && isLeftOut(issuingPath)) {
       report.addManualStep(
           "These leases will never be revoked, because their mounts aren't restored. Delete the leased database or cloud users yourself",
-          issuer);
+          issuingPath);
     }
   }
 
   private boolean isLeftOut(String path) {
-    return leftOut.stream().anyMatch(path::startsWith);
+    return leftOutPaths.stream().anyMatch(path::startsWith);
   }
 }

@@ -21,10 +21,10 @@ public record Plugin(String name, String version) {
   /**
    * The storage prefix of Vault's pinned plugin versions, which override the mounts' own versions.
    */
-  static final String PINS = SnapshotRewriter.PLUGIN_CATALOG + "pinned/";
+  static final String PIN_PREFIX = SnapshotRewriter.PLUGIN_CATALOG_PREFIX + "pinned/";
 
-  private static final Pattern REGISTRATION =
-      Pattern.compile(SnapshotRewriter.PLUGIN_CATALOG + "(.+?)(?:/(v\\d[^/]*))?");
+  private static final Pattern REGISTRATION_KEY =
+      Pattern.compile(SnapshotRewriter.PLUGIN_CATALOG_PREFIX + "(.+?)(?:/(v\\d[^/]*))?");
 
   public Plugin {
     // Treat a "builtin" version as no version, because it changes with each server upgrade.
@@ -32,7 +32,8 @@ public record Plugin(String name, String version) {
   }
 
   public static Plugin of(Mount mount) {
-    return new Plugin(mount.plugin(), Json.text(mount.tableEntry(), "plugin_version").orElse(""));
+    return new Plugin(
+        mount.pluginCatalogPath(), Json.text(mount.tableEntry(), "plugin_version").orElse(""));
   }
 
   /**
@@ -45,21 +46,21 @@ public record Plugin(String name, String version) {
 
   static List<Plugin> registeredIn(Set<String> coreKeys) {
     return coreKeys.stream()
-        .filter(key -> !key.startsWith(PINS))
+        .filter(key -> !key.startsWith(PIN_PREFIX))
         .sorted()
-        .map(REGISTRATION::matcher)
+        .map(REGISTRATION_KEY::matcher)
         .filter(Matcher::matches)
         .map(key -> new Plugin(key.group(1), Objects.requireNonNullElse(key.group(2), "")))
         .toList();
   }
 
   /** Returns the storage key of the plugin's catalog entry. */
-  String registration() {
-    return SnapshotRewriter.PLUGIN_CATALOG + name + (version.isEmpty() ? "" : "/" + version);
+  String registrationKey() {
+    return SnapshotRewriter.PLUGIN_CATALOG_PREFIX + name + (version.isEmpty() ? "" : "/" + version);
   }
 
   /** Returns the plugin's name and version for messages. */
-  public String title() {
+  public String displayName() {
     return Printable.escapeLine((name.replaceFirst(".*?/", "") + " " + version).strip());
   }
 

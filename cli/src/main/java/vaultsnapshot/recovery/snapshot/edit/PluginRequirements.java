@@ -8,42 +8,45 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 /**
  * Reports what the user must do so that the target cluster can run a plugin.
  *
- * @param plugins the target cluster's plugin catalog
+ * @param targetCatalog the target cluster's plugin catalog
  * @param changes the changes to the snapshot. They must already include those to its plugin
  *     catalog, because a pin or registration that isn't restored doesn't count
  */
 record PluginRequirements(
-    OpenSnapshot snapshot, Plugin.Catalog plugins, ChangedEntries changes, RewriteReport report) {
+    OpenSnapshot snapshot,
+    Plugin.Catalog targetCatalog,
+    ChangedEntries changes,
+    RewriteReport report) {
 
   /** Reports the requirements of the plugin that a mount or database connection at a path uses. */
-  void reportFor(Plugin used, String path) throws IOException {
-    Plugin plugin = withPinnedVersion(used);
-    Optional<String> binary =
+  void reportFor(Plugin usedPlugin, String path) throws IOException {
+    Plugin plugin = withPinnedVersion(usedPlugin);
+    Optional<String> binaryName =
         snapshot
-            .coreJson(plugin.registration())
+            .coreJson(plugin.registrationKey())
             .flatMap(entry -> Json.printableText(entry, "command"));
 
-    if (plugins.has(plugin)) {
+    if (targetCatalog.has(plugin)) {
       // A plugin without a binary is built in, and needs nothing.
-      if (binary.isPresent()) {
+      if (binaryName.isPresent()) {
         report.addExternalRequirement(
             "Each node needs the binary of the registered plugin %s, used by"
-                .formatted(plugin.title()),
+                .formatted(plugin.displayName()),
             path);
       }
       return;
     }
     boolean isRegistrationRestored =
-        binary.isPresent() && !changes.isRemovedOrReplaced(plugin.registration());
+        binaryName.isPresent() && !changes.isRemovedOrReplaced(plugin.registrationKey());
     if (isRegistrationRestored) {
       report.addManualStep(
           "Install the plugin %s on each node with the file name %s. It is used by"
-              .formatted(plugin.title(), binary.get()),
+              .formatted(plugin.displayName(), binaryName.get()),
           path);
     } else {
       report.addManualStep(
           "Install the plugin %s on each node and register it. It is used by"
-              .formatted(plugin.title()),
+              .formatted(plugin.displayName()),
           path);
     }
   }
@@ -53,12 +56,12 @@ record PluginRequirements(
    * pin isn't restored, returns the plugin unchanged.
    */
   private Plugin withPinnedVersion(Plugin plugin) throws IOException {
-    String pin = Plugin.PINS + plugin.name();
-    if (changes.isRemovedOrReplaced(pin)) {
+    String pinKey = Plugin.PIN_PREFIX + plugin.name();
+    if (changes.isRemovedOrReplaced(pinKey)) {
       return plugin;
     }
     return snapshot
-        .coreJson(pin)
+        .coreJson(pinKey)
         .flatMap(entry -> Json.text(entry, "version"))
         .map(version -> new Plugin(plugin.name(), version))
         .orElse(plugin);

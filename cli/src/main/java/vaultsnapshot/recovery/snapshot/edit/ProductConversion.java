@@ -34,23 +34,23 @@ final class ProductConversion {
   private static final List<String> PRODUCT_SPECIFIC_KEYS =
       List.of("core/root-key", "core/master", "core/versions/");
 
-  private static final String LOCKED_USERS = "core/login/";
-  private static final String ALLOWS_SLASHES = "AllowSlashesInIdentityTemplates";
+  private static final String LOCKED_USERS_PREFIX = "core/login/";
+  private static final String ALLOW_SLASHES_FIELD = "AllowSlashesInIdentityTemplates";
 
   /**
    * The plugin types that both Vault and OpenBao have, with their numbers. Vault stores a catalog
    * entry's type as a string and OpenBao as a number, but both can read the number.
    */
-  private static final Map<String, Integer> PLUGIN_KINDS =
+  private static final Map<String, Integer> PLUGIN_TYPE_NUMBERS =
       Map.of("auth", 1, "database", 2, "secret", 3);
 
   /**
    * The rotation period that replaces a static role's rotation schedule. It is long, so that no
    * password rotates unexpectedly before the user sets a period.
    */
-  private static final Duration LONG_PERIOD = Duration.ofDays(365);
+  private static final Duration FALLBACK_ROTATION_PERIOD = Duration.ofDays(365);
 
-  private final ServerVersion target;
+  private final ServerVersion targetVersion;
   private final ChangedEntries changes;
   private final RewriteReport report;
 
@@ -58,7 +58,7 @@ final class ProductConversion {
   private final List<SshIssuer> sshIssuers = new ArrayList<>();
 
   /** The ID and name of the default CA of the SSH engine being converted. A role can use either. */
-  private List<String> defaultSshIssuer = List.of();
+  private List<String> defaultSshIssuerRefs = List.of();
 
   record SshIssuer(
       String id,
@@ -72,8 +72,8 @@ final class ProductConversion {
     }
   }
 
-  ProductConversion(ServerVersion target, ChangedEntries changes, RewriteReport report) {
-    this.target = target;
+  ProductConversion(ServerVersion targetVersion, ChangedEntries changes, RewriteReport report) {
+    this.targetVersion = targetVersion;
     this.changes = changes;
     this.report = report;
     PRODUCT_SPECIFIC_KEYS.forEach(changes::remove);
@@ -82,19 +82,21 @@ final class ProductConversion {
   /** Converts one storage entry of a mount. Entries must be passed in key order. */
   void convert(MountEntry entry) throws IOException {
     reportUnsupportedOptions(entry);
-    if (entry.is("transit", "policy/")) {
+    if (entry.hasTypeAndPrefix("transit", "policy/")) {
       convertTransitKey(entry);
-    } else if (entry.is("system", "policy/")) {
+    } else if (entry.hasTypeAndPrefix("system", "policy/")) {
       convertPolicy(entry);
-    } else if (entry.is("ssh", "") && !target.isOpenBao()) {
+    } else if (entry.hasTypeAndPrefix("ssh", "") && !targetVersion.isOpenBao()) {
       convertSsh(entry);
-    } else if (entry.is("pki", "cel/")
-        || entry.is("jwt", "cel/")
-        || entry.is("oidc", "cel/")
-        || entry.is("system", "external-keys/")) {
-      leaveOut(entry.key(), entry.mountPath() + entry.name().replaceFirst("/.*", "/"));
-    } else if (entry.is("database", "static-role/") && !changes.isRemovedOrReplaced(entry.key())) {
-      replaceSchedule(entry);
+    } else if (entry.hasTypeAndPrefix("pki", "cel/")
+        || entry.hasTypeAndPrefix("jwt", "cel/")
+        || entry.hasTypeAndPrefix("oidc", "cel/")
+        || entry.hasTypeAndPrefix("system", "external-keys/")) {
+      leaveOut(
+          entry.storageKey(), entry.mountPath() + entry.relativeKey().replaceFirst("/.*", "/"));
+    } else if (entry.hasTypeAndPrefix("database", "static-role/")
+        && !changes.isRemovedOrReplaced(entry.storageKey())) {
+      ensureRotationPeriod(entry);
     }
   }
 
@@ -103,20 +105,20 @@ final class ProductConversion {
    * number, because OpenBao never becomes active if its catalog has an entry that it can't read.
    */
   void convertCatalog(OpenSnapshot snapshot) throws IOException {
-    for (String key : snapshot.coreKeysUnder(SnapshotRewriter.PLUGIN_CATALOG)) {
-      String name = key.substring(SnapshotRewriter.PLUGIN_CATALOG.length());
-      Integer kind = PLUGIN_KINDS.get(name.replaceFirst("/.*", ""));
-      if (key.startsWith(Plugin.PINS)) {
+    for (String key : snapshot.coreKeysUnder(SnapshotRewriter.PLUGIN_CATALOG_PREFIX)) {
+      String name = key.substring(SnapshotRewriter.PLUGIN_CATALOG_PREFIX.length());
+      Integer typeNumber = PLUGIN_TYPE_NUMBERS.get(name.replaceFirst("/.*", ""));
+      if (key.startsWith(Plugin.PIN_PREFIX)) {
         changes.remove(key);
         report.addLeftOut(
-            target
+            targetVersion
                 + " doesn't support pinned plugin versions, so each mount uses its own plugin_version. These pins are dropped",
-            key.replace(Plugin.PINS, "sys/plugins/pins/"));
-      } else if (kind == null) {
+            key.replace(Plugin.PIN_PREFIX, "sys/plugins/pins/"));
+      } else if (typeNumber == null) {
         leaveOut(key, "sys/plugins/catalog/" + name);
       } else if (!changes.isRemovedOrReplaced(key)) {
         JsonObject registration = snapshot.coreJson(key).orElseThrow();
-        registration.addProperty("type", kind);
+        registration.addProperty("type", typeNumber);
         changes.put(key, registration);
       }
     }
@@ -130,42 +132,44 @@ final class ProductConversion {
 
   private void reportUnsupportedOptions(MountEntry entry) throws IOException {
     boolean isKv2 = entry.mount().typeAndVersion().equals(Mount.KV_V2);
-    if (isKv2 && !target.isOpenBao() && entry.name().matches("[^/]+/(config|metadata/.+)")) {
-      boolean required =
+    if (isKv2
+        && !targetVersion.isOpenBao()
+        && entry.relativeKey().matches("[^/]+/(config|metadata/.+)")) {
+      boolean requiresCas =
           ProtobufMessage.read(
-              entry.key(), entry.content().read(), KvMetadata::requiresMetadataCas);
+              entry.storageKey(), entry.content().read(), KvMetadata::requiresMetadataCas);
       reportUnsupportedOptions(
-          ProductOptions.KV, Json.of("metadata_cas_required", required), entry.mountPath());
+          ProductOptions.KV, Json.of("metadata_cas_required", requiresCas), entry.mountPath());
     }
     Optional<ProductOptions.EntryKind> entryKind =
-        ProductOptions.entryKindOf(target.isOpenBao(), entry);
+        ProductOptions.entryKindOf(targetVersion.isOpenBao(), entry);
     if (entryKind.isPresent()) {
-      JsonObject stored = entry.json();
-      String name = entry.name().substring(entryKind.get().key().length());
+      JsonObject storedJson = entry.json();
+      String name = entry.relativeKey().substring(entryKind.get().keyOrPrefix().length());
       // Report a PKI issuer by its name, if it has one, because users don't know the ID in its
       // storage key.
-      String shown =
-          entry.is("pki", "config/issuer/")
-              ? Json.text(stored, "name").filter(text -> !text.isEmpty()).orElse(name)
+      String displayName =
+          entry.hasTypeAndPrefix("pki", "config/issuer/")
+              ? Json.text(storedJson, "name").filter(text -> !text.isEmpty()).orElse(name)
               : name;
       reportUnsupportedOptions(
-          entryKind.get(), stored, entry.mountPath() + entryKind.get().path() + shown);
+          entryKind.get(), storedJson, entry.mountPath() + entryKind.get().apiPath() + displayName);
     }
   }
 
   private void reportUnsupportedOptions(
-      ProductOptions.EntryKind entryKind, JsonObject stored, String path) {
+      ProductOptions.EntryKind entryKind, JsonObject storedJson, String path) {
     for (ProductOptions.Option option :
-        ProductOptions.lostIn(target.isOpenBao(), entryKind, stored)) {
-      if (option.widensAccess()) {
+        ProductOptions.optionsLostIn(targetVersion.isOpenBao(), entryKind, storedJson)) {
+      if (option.widensAccessIfLost()) {
         report.addWidenedAccess(
             "%s doesn't support %s, so these items may allow requests that they used to deny. Review them"
-                .formatted(target, option.name()),
+                .formatted(targetVersion, option.name()),
             path);
       } else {
         report.addLeftOut(
             "%s doesn't support %s, so these items may not work as before"
-                .formatted(target, option.name()),
+                .formatted(targetVersion, option.name()),
             path);
       }
     }
@@ -176,17 +180,17 @@ final class ProductConversion {
    * the password of a role without a period many times a second. Vault crashes if such a role is
    * later restored from OpenBao back to Vault.
    */
-  private void replaceSchedule(MountEntry entry) throws IOException {
+  private void ensureRotationPeriod(MountEntry entry) throws IOException {
     JsonObject role = entry.json();
     JsonObject account = Json.objectOrEmpty(role, "static_account");
     if (Json.wholeNumber(account, "rotation_period").orElse(0L) == 0) {
       account.keySet().removeAll(List.of("rotation_schedule", "rotation_window", "schedule"));
-      account.addProperty("rotation_period", LONG_PERIOD.toNanos());
-      changes.put(entry.key(), role);
+      account.addProperty("rotation_period", FALLBACK_ROTATION_PERIOD.toNanos());
+      changes.put(entry.storageKey(), role);
       report.addManualStep(
           "OpenBao has no rotation_schedule, so these roles get a rotation_period of one"
               + " year. Set the period you need",
-          entry.pathIn("static-roles/"));
+          entry.apiPathUnder("static-roles/"));
     }
   }
 
@@ -194,9 +198,9 @@ final class ProductConversion {
    * Handles a storage entry that belongs to no restored mount. User lockouts and OpenBao's
    * workflows are removed and reported, and other entries stay unchanged.
    */
-  void convertOther(String key) {
-    if (key.startsWith(LOCKED_USERS)) {
-      changes.remove(LOCKED_USERS);
+  void convertOutsideMounts(String key) {
+    if (key.startsWith(LOCKED_USERS_PREFIX)) {
+      changes.remove(LOCKED_USERS_PREFIX);
       report.addWidenedAccess(
           "User lockouts aren't restored, so locked-out users can log in again",
           "sys/locked-users");
@@ -207,35 +211,39 @@ final class ProductConversion {
 
   private void convertTransitKey(MountEntry entry) throws IOException {
     JsonObject key = entry.json();
-    JsonObject before = key.deepCopy();
-    if (!TransitBackups.convert(key, target.isOpenBao())) {
-      leaveOut(entry.key(), entry.pathIn("keys/"));
-      changes.remove(entry.storagePrefix() + entry.name().replaceFirst("policy/", "archive/"));
+    JsonObject originalKey = key.deepCopy();
+    if (!TransitBackups.tryConvertKeyType(key, targetVersion.isOpenBao())) {
+      leaveOut(entry.storageKey(), entry.apiPathUnder("keys/"));
+      changes.remove(
+          entry.storagePrefix() + entry.relativeKey().replaceFirst("policy/", "archive/"));
       return;
     }
-    if (!key.equals(before)) {
-      changes.put(entry.key(), key);
+    if (!key.equals(originalKey)) {
+      changes.put(entry.storageKey(), key);
     }
   }
 
   private void convertPolicy(MountEntry entry) throws IOException {
     JsonObject policy = entry.json();
     PolicyText text = PolicyText.of(policy);
-    for (String word : target.isOpenBao() ? text.unknownToOpenBao() : text.unknownToVault()) {
-      report.addRefusedPolicy(
+    for (String keyword :
+        targetVersion.isOpenBao()
+            ? text.keywordsUnknownToOpenBao()
+            : text.keywordsUnknownToVault()) {
+      report.addUnparsablePolicy(
           "These policies contain '%1$s', which %2$s can't parse, so it will reject tokens that use them. Rewrite them without '%1$s'. To read their text, run 'vault-snapshot open' with %3$s on your PATH"
-              .formatted(word, target, target.isOpenBao() ? "Vault" : "OpenBao"),
-          entry.pathIn("policies/acl/"));
+              .formatted(keyword, targetVersion, targetVersion.isOpenBao() ? "Vault" : "OpenBao"),
+          entry.apiPathUnder("policies/acl/"));
     }
     // Vault always allows slashes in the values of a templated policy. Turn on the setting that
     // OpenBao needs to do the same.
-    if (target.isOpenBao() && Json.flag(policy, "Templated").orElse(false)) {
-      policy.addProperty(ALLOWS_SLASHES, true);
-      changes.put(entry.key(), policy);
-      report.addConverted(
+    if (targetVersion.isOpenBao() && Json.flag(policy, "Templated").orElse(false)) {
+      policy.addProperty(ALLOW_SLASHES_FIELD, true);
+      changes.put(entry.storageKey(), policy);
+      report.addConversion(
           "No action needed. These templated policies get OpenBao's %s setting, so that they accept '/' in values as they did in Vault"
-              .formatted(ALLOWS_SLASHES),
-          entry.pathIn("policies/acl/"));
+              .formatted(ALLOW_SLASHES_FIELD),
+          entry.apiPathUnder("policies/acl/"));
     }
   }
 
@@ -245,38 +253,40 @@ final class ProductConversion {
    * OpenBao migrates Vault's format by itself.
    */
   private void convertSsh(MountEntry entry) throws IOException {
-    if (entry.name().startsWith("config/issuer/")) {
-      sshIssuers.add(StoredJson.read(entry.key(), entry.json(), SshIssuer.class));
-      changes.remove(entry.key());
-    } else if (entry.name().matches("config/(issuers|migrationLog)")
-        && !changes.isRemovedOrReplaced(entry.key())) {
+    if (entry.relativeKey().startsWith("config/issuer/")) {
+      sshIssuers.add(StoredJson.read(entry.storageKey(), entry.json(), SshIssuer.class));
+      changes.remove(entry.storageKey());
+    } else if (entry.relativeKey().matches("config/(issuers|migrationLog)")
+        && !changes.isRemovedOrReplaced(entry.storageKey())) {
       // config/issuers and config/migrationLog sort after the CAs, so all CAs have now been read.
       // Either record triggers the conversion, because config/issuers is missing if no CA was ever
       // the default.
       keepDefaultSshIssuer(entry);
-    } else if (entry.name().startsWith("roles/")) {
+    } else if (entry.relativeKey().startsWith("roles/")) {
       // Drop a role that uses a non-default CA, because in Vault it would sign with the wrong one.
       String issuer = Json.text(entry.json(), "issuer_ref").orElse("");
-      if (!issuer.isEmpty() && !issuer.equals("default") && !defaultSshIssuer.contains(issuer)) {
-        leaveOut(entry.key(), entry.pathIn("roles/"));
+      if (!issuer.isEmpty()
+          && !issuer.equals("default")
+          && !defaultSshIssuerRefs.contains(issuer)) {
+        leaveOut(entry.storageKey(), entry.apiPathUnder("roles/"));
       }
     }
   }
 
-  private void keepDefaultSshIssuer(MountEntry settings) throws IOException {
-    String prefix = settings.storagePrefix() + "config/";
+  private void keepDefaultSshIssuer(MountEntry configEntry) throws IOException {
+    String prefix = configEntry.storagePrefix() + "config/";
     Stream.of("issuers", "migrationLog", "ca_public_key", "ca_private_key")
         .forEach(name -> changes.remove(prefix + name));
-    defaultSshIssuer = List.of();
-    String defaultId = Json.text(settings.json(), "default").orElse("");
+    defaultSshIssuerRefs = List.of();
+    String defaultId = Json.text(configEntry.json(), "default").orElse("");
     for (SshIssuer issuer : sshIssuers) {
       String id = issuer.id();
       String name = issuer.name().filter(text -> !text.isEmpty()).orElse(id);
       if (!id.equals(defaultId)) {
-        leaveOut(prefix + "issuer/" + id, settings.mountPath() + "issuer/" + name);
+        leaveOut(prefix + "issuer/" + id, configEntry.mountPath() + "issuer/" + name);
         continue;
       }
-      defaultSshIssuer = List.of(id, name);
+      defaultSshIssuerRefs = List.of(id, name);
       changes.put(prefix + "ca_public_key", Json.of("key", issuer.publicKey()));
       changes.put(prefix + "ca_private_key", Json.of("key", issuer.privateKey()));
     }
@@ -285,6 +295,6 @@ final class ProductConversion {
 
   private void leaveOut(String key, String path) {
     changes.remove(key);
-    report.addLeftOut("Not supported by " + target, path);
+    report.addLeftOut("Not supported by " + targetVersion, path);
   }
 }

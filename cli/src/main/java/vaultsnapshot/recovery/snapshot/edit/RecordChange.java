@@ -6,14 +6,18 @@ import java.util.Optional;
 /**
  * A planned change to one storage record.
  *
- * @param item the Vault path of the item that the record belongs to
- * @param mountId the UUID of the item's mount
+ * @param itemPath the Vault path of the item that the record belongs to
+ * @param mountUuid the UUID of the item's mount
  * @param key the record's storage key
  * @param before the record's decrypted content when the plan was made, or empty if it didn't exist
  * @param after the decrypted content to write, or empty to delete the record
  */
 public record RecordChange(
-    String item, String mountId, String key, Optional<byte[]> before, Optional<byte[]> after) {
+    String itemPath,
+    String mountUuid,
+    String key,
+    Optional<byte[]> before,
+    Optional<byte[]> after) {
   /**
    * Returns whether the record's current content is the same as when the plan was made, or already
    * is the content to write.
@@ -32,6 +36,6 @@ public record RecordChange(
    */
   @Override
   public String toString() {
-    return item;
+    return itemPath;
   }
 }

@@ -15,35 +15,36 @@ import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
  * The retired ones could otherwise generate a root token.
  */
 final class RecoveryKeys {
-  private static final List<String> RECORDS =
-      List.of("core/recovery-config", SealFingerprint.RECOVERY_KEY, "core/recovery-keys-backup");
+  private static final List<String> STORAGE_KEYS =
+      List.of(
+          "core/recovery-config", SealFingerprint.RECOVERY_KEY_PATH, "core/recovery-keys-backup");
 
   private RecoveryKeys() {}
 
-  static void keep(
+  static void keepCurrent(
       OpenSnapshot current, OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
       throws IOException {
-    byte[] now =
-        keyOf(current)
+    byte[] currentKey =
+        decryptRecoveryKey(current)
             .orElseThrow(() ->
                 new ExplainedException(
                     "The cluster has no recovery key that the CLI can decrypt."));
-    byte[] then = keyOf(snapshot).orElse(new byte[0]);
-    boolean isReplaced = !MessageDigest.isEqual(then, now);
-    Arrays.fill(then, (byte) 0);
-    Arrays.fill(now, (byte) 0);
+    byte[] snapshotKey = decryptRecoveryKey(snapshot).orElse(new byte[0]);
+    boolean isReplaced = !MessageDigest.isEqual(snapshotKey, currentKey);
+    Arrays.fill(snapshotKey, (byte) 0);
+    Arrays.fill(currentKey, (byte) 0);
     if (isReplaced) {
-      changes.takeFrom(current, RECORDS);
+      changes.takeFrom(current, STORAGE_KEYS);
       report.addLeftOut(
           "The snapshot's recovery keys. The cluster keeps its current ones. To get the snapshot's instead, see",
           "docs/recover/keys.md#recovery-keys-after-a-restore");
     }
   }
 
-  private static Optional<byte[]> keyOf(OpenSnapshot snapshot) throws IOException {
-    byte[] stored = snapshot.coreEntries().get(SealFingerprint.RECOVERY_KEY);
-    return stored == null
+  private static Optional<byte[]> decryptRecoveryKey(OpenSnapshot snapshot) throws IOException {
+    byte[] encryptedKey = snapshot.coreEntries().get(SealFingerprint.RECOVERY_KEY_PATH);
+    return encryptedKey == null
         ? Optional.empty()
-        : snapshot.sealKeys().decryptWithAnyKey(new SealedMessage(stored));
+        : snapshot.sealKeys().decryptWithAnyKey(new SealedMessage(encryptedKey));
   }
 }

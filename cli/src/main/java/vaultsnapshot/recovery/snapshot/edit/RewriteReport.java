@@ -16,8 +16,8 @@ public final class RewriteReport {
   private final Map<String, Set<String>> externalRequirements = new TreeMap<>();
   private final Map<String, Set<String>> leftOut = new TreeMap<>();
   private final Map<String, Set<String>> manualSteps = new TreeMap<>();
-  private final Map<String, Set<String>> converted = new TreeMap<>();
-  private final Set<String> refusedPolicies = new TreeSet<>();
+  private final Map<String, Set<String>> conversions = new TreeMap<>();
+  private final Set<String> unparsablePolicies = new TreeSet<>();
 
   /** Reports an item that grants more access in the target cluster than in the source cluster. */
   void addWidenedAccess(String reason, String path) {
@@ -25,8 +25,8 @@ public final class RewriteReport {
   }
 
   /** Reports an item that needs something outside the snapshot, such as a file on each node. */
-  void addExternalRequirement(String need, String path) {
-    externalRequirements.computeIfAbsent(need, _ -> new TreeSet<>()).add(path);
+  void addExternalRequirement(String requirement, String path) {
+    externalRequirements.computeIfAbsent(requirement, _ -> new TreeSet<>()).add(path);
   }
 
   /** Reports data or a setting that the target cluster doesn't get. */
@@ -40,32 +40,32 @@ public final class RewriteReport {
   }
 
   /** Reports an item whose settings were converted, so that it works as before. */
-  void addConverted(String change, String path) {
-    converted.computeIfAbsent(change, _ -> new TreeSet<>()).add(path);
+  void addConversion(String change, String path) {
+    conversions.computeIfAbsent(change, _ -> new TreeSet<>()).add(path);
   }
 
   /**
    * Reports an ACL policy that the target cluster can't parse, with the manual step that fixes it.
    */
-  void addRefusedPolicy(String task, String path) {
+  void addUnparsablePolicy(String task, String path) {
     addManualStep(task, path);
-    refusedPolicies.add(path);
+    unparsablePolicies.add(path);
   }
 
   /**
    * Returns the paths of the ACL policies that the target cluster can't parse, and that the user
    * must rewrite.
    */
-  public Set<String> refusedPolicies() {
-    return refusedPolicies;
+  public Set<String> unparsablePolicies() {
+    return unparsablePolicies;
   }
 
   public List<String> widenedAccess() {
     return lines(widenedAccess);
   }
 
-  public List<String> converted() {
-    return lines(converted);
+  public List<String> conversions() {
+    return lines(conversions);
   }
 
   public List<String> externalRequirements() {
@@ -82,8 +82,8 @@ public final class RewriteReport {
     return lines(manualSteps);
   }
 
-  private static List<String> lines(Map<String, Set<String>> paths) {
-    return paths.entrySet().stream()
+  private static List<String> lines(Map<String, Set<String>> pathsByHeading) {
+    return pathsByHeading.entrySet().stream()
         .map(group ->
             Printable.escapeLine(group.getKey() + ": " + String.join(", ", group.getValue())))
         .toList();

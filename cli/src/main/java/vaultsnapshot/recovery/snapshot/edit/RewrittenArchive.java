@@ -27,9 +27,9 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.StorageEntryField;
  * snapshot with unknown content.
  */
 public final class RewrittenArchive {
-  private final OpenSnapshot original;
+  private final OpenSnapshot originalSnapshot;
   private final OpenSnapshot target;
-  private final EntryWriter entries;
+  private final EntryWriter entryWriter;
 
   /**
    * The size of {@code state.bin}, which holds all storage entries, or 0 until it is first
@@ -40,17 +40,18 @@ public final class RewrittenArchive {
   /**
    * Creates an archive with the given storage entries.
    *
-   * @param original the snapshot whose time and {@code meta.json} are copied into the archive
+   * @param originalSnapshot the snapshot whose time and {@code meta.json} are copied into the
+   *     archive
    * @param target a snapshot of the cluster that will restore the archive, and whose seal encrypts
    *     the checksums
    * @throws IOException if the original snapshot has content that the CLI doesn't recognize
    */
-  RewrittenArchive(OpenSnapshot original, OpenSnapshot target, EntryWriter entries)
+  RewrittenArchive(OpenSnapshot originalSnapshot, OpenSnapshot target, EntryWriter entryWriter)
       throws IOException {
-    UnknownContent.requireNone(UnknownContent.OF_SNAPSHOT, original);
-    this.original = original;
+    UnknownContent.requireNone(UnknownContent.SNAPSHOT_SUBJECT, originalSnapshot);
+    this.originalSnapshot = originalSnapshot;
     this.target = target;
-    this.entries = entries;
+    this.entryWriter = entryWriter;
   }
 
   /**
@@ -69,7 +70,7 @@ public final class RewrittenArchive {
 
   public long sizeBytes() throws IOException {
     CountingOutputStream out = new CountingOutputStream();
-    write(out, entries::writeForCounting);
+    write(out, entryWriter::writeForCounting);
     return out.count;
   }
 
@@ -120,31 +121,32 @@ public final class RewrittenArchive {
 
   /** Writes the archive. Its size is the same each time. */
   public void writeTo(OutputStream out) throws IOException {
-    write(out, entries::writeTo);
+    write(out, entryWriter::writeTo);
   }
 
-  private void write(OutputStream out, ArchiveWriter.State content) throws IOException {
+  private void write(OutputStream out, ArchiveWriter.ContentWriter content) throws IOException {
     if (stateBytes == 0) {
-      CountingOutputStream state = new CountingOutputStream();
-      entries.writeForCounting(state);
-      stateBytes = state.count;
+      CountingOutputStream stateCounter = new CountingOutputStream();
+      entryWriter.writeForCounting(stateCounter);
+      stateBytes = stateCounter.count;
     }
-    String meta;
-    try (EntryReader reader = new EntryReader(original.archive().open())) {
+    String metaJson;
+    try (EntryReader reader = new EntryReader(originalSnapshot.archive().open())) {
       JsonObject json = Json.parseObject(reader.archive().metaJson()).orElseThrow();
       json.addProperty("Size", stateBytes);
-      meta = json.toString();
+      metaJson = json.toString();
     }
     // Keep the server's time, because readers compare it with the times in the records. A revert
     // treats a secret ID as revived if a pause's backup lacks it, but is newer than the ID.
     ArchiveWriter.write(
-        out, original.takenAt(), meta, stateBytes, content, target.sealKeys()::encrypt);
+        out, originalSnapshot.takenAt(), metaJson, stateBytes, content, target.sealKeys()::encrypt);
   }
 
   static void writeEntry(OutputStream out, String key, byte[] value) throws IOException {
     ByteArrayOutputStream entry = new ByteArrayOutputStream();
-    ProtobufMessage.writeBytes(entry, StorageEntryField.KEY, key.getBytes(StandardCharsets.UTF_8));
-    ProtobufMessage.writeBytes(entry, StorageEntryField.VALUE, value);
+    ProtobufMessage.writeBytesField(
+        entry, StorageEntryField.KEY, key.getBytes(StandardCharsets.UTF_8));
+    ProtobufMessage.writeBytesField(entry, StorageEntryField.VALUE, value);
     writeEntry(out, entry.toByteArray());
   }
 
@@ -154,7 +156,7 @@ public final class RewrittenArchive {
    */
   static void writeEntry(OutputStream out, byte[] entry) throws IOException {
     ByteArrayOutputStream length = new ByteArrayOutputStream();
-    ProtobufMessage.writeNumber(length, entry.length);
+    ProtobufMessage.writeVarint(length, entry.length);
     length.writeTo(out);
     out.write(entry);
   }
@@ -167,7 +169,7 @@ public final class RewrittenArchive {
     }
 
     @Override
-    public void write(int single) {
+    public void write(int singleByte) {
       count++;
     }
 

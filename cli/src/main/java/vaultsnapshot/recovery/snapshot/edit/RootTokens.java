@@ -22,9 +22,9 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * that depend on the cluster's salt, so their entries get new storage keys.
  */
 public final class RootTokens {
-  static final String SALT = "sys/token/salt";
-  private static final String TOKENS = "sys/token/id/";
-  private static final String PARENTS = "sys/token/parent/";
+  static final String SALT_ENTRY = "sys/token/salt";
+  private static final String TOKEN_ID_PREFIX = "sys/token/id/";
+  private static final String PARENT_INDEX_PREFIX = "sys/token/parent/";
 
   /**
    * The storage prefixes of token leases, tokens, accessors and the parent index. Each key ends
@@ -33,7 +33,7 @@ public final class RootTokens {
   private static final List<String> TOKEN_PREFIXES =
       List.of("sys/expire/id/auth/token/", "sys/token/");
 
-  private static final Pattern STORED_NAME = Pattern.compile("h[0-9a-f]{64}|[0-9a-f]{40}");
+  private static final Pattern SALTED_HASH = Pattern.compile("h[0-9a-f]{64}|[0-9a-f]{40}");
 
   private RootTokens() {}
 
@@ -47,7 +47,8 @@ public final class RootTokens {
 
   static KeptTokens keepAll(OpenSnapshot target, OpenSnapshot snapshot, ChangedEntries changes)
       throws IOException {
-    return new KeptTokens(copy(recordsIn(target).values(), target, snapshot, changes), false);
+    return new KeptTokens(
+        transferTokens(rootTokenRecordsIn(target).values(), target, snapshot, changes), false);
   }
 
   /**
@@ -61,61 +62,68 @@ public final class RootTokens {
       ChangedEntries changes,
       RewriteReport report)
       throws IOException {
-    byte[] salt = snapshot.coreContent(SALT).orElseThrow();
-    Map<String, JsonObject> byNewKey = new HashMap<>();
-    for (JsonObject record : recordsIn(target).values()) {
-      byNewKey.put(TOKENS + SaltedTokenIds.hashOf(salt, field(record, "id")), record);
+    byte[] salt = snapshot.coreContent(SALT_ENTRY).orElseThrow();
+    Map<String, JsonObject> recordsByNewKey = new HashMap<>();
+    for (JsonObject record : rootTokenRecordsIn(target).values()) {
+      recordsByNewKey.put(
+          TOKEN_ID_PREFIX + SaltedTokenIds.hashOf(salt, requireField(record, "id")), record);
     }
-    Set<String> shared = new HashSet<>();
-    snapshot.scan(byNewKey.keySet(), (key, _) -> shared.add(key));
-    List<JsonObject> kept = new ArrayList<>();
-    boolean sharesOwnToken = false;
-    for (Map.Entry<String, JsonObject> record : byNewKey.entrySet()) {
-      Token token = describe(record.getValue());
-      if (!shared.contains(record.getKey())) {
-        kept.add(record.getValue());
+    Set<String> sharedKeys = new HashSet<>();
+    snapshot.scan(recordsByNewKey.keySet(), (key, _) -> sharedKeys.add(key));
+    List<JsonObject> keptRecords = new ArrayList<>();
+    boolean sharesOperatorToken = false;
+    for (Map.Entry<String, JsonObject> record : recordsByNewKey.entrySet()) {
+      Token token = summarize(record.getValue());
+      if (!sharedKeys.contains(record.getKey())) {
+        keptRecords.add(record.getValue());
       } else if (operatorAccessor.equals(Optional.of(token.accessor()))) {
-        kept.add(record.getValue());
-        sharesOwnToken = true;
+        keptRecords.add(record.getValue());
+        sharesOperatorToken = true;
       } else {
         report.addLeftOut(
             "This cluster's root tokens that the source cluster has too, by accessor",
             token.accessor());
       }
     }
-    return new KeptTokens(copy(kept, target, snapshot, changes), sharesOwnToken);
+    return new KeptTokens(
+        transferTokens(keptRecords, target, snapshot, changes), sharesOperatorToken);
   }
 
-  private static List<Token> copy(
-      Collection<JsonObject> tokens, OpenSnapshot from, OpenSnapshot to, ChangedEntries changes)
+  private static List<Token> transferTokens(
+      Collection<JsonObject> tokens,
+      OpenSnapshot tokenSource,
+      OpenSnapshot destination,
+      ChangedEntries changes)
       throws IOException {
-    byte[] salt = from.coreContent(SALT).orElseThrow();
-    Map<String, String> newNames =
-        newHashByOldHash(tokens, salt, to.coreContent(SALT).orElseThrow());
-    from.scan(
+    byte[] salt = tokenSource.coreContent(SALT_ENTRY).orElseThrow();
+    Map<String, String> newHashByOldHash =
+        newHashByOldHash(tokens, salt, destination.coreContent(SALT_ENTRY).orElseThrow());
+    tokenSource.scan(
         TOKEN_PREFIXES,
         (key, content) -> {
           int name = key.lastIndexOf('/') + 1;
-          if (!newNames.containsKey(key.substring(name))
-              || (key.startsWith(PARENTS)
-                  && !newNames.containsKey(key.substring(PARENTS.length(), name - 1)))) {
+          if (!newHashByOldHash.containsKey(key.substring(name))
+              || (key.startsWith(PARENT_INDEX_PREFIX)
+                  && !newHashByOldHash.containsKey(
+                      key.substring(PARENT_INDEX_PREFIX.length(), name - 1)))) {
             return;
           }
           String text = new String(content.read(), StandardCharsets.UTF_8);
-          if (key.startsWith(TOKENS)) {
+          if (key.startsWith(TOKEN_ID_PREFIX)) {
             // A token's record also contains its parent token. If that is dropped, make it an
             // orphan.
             JsonObject token = StoredJson.parse(key, utf8(text));
-            if (!newNames.containsKey(
+            if (!newHashByOldHash.containsKey(
                 SaltedTokenIds.hashOf(salt, Json.text(token, "parent").orElse("")))) {
               token.addProperty("parent", "");
               text = token.toString();
             }
           }
           // A lease's content repeats the token's hash, so replace it there too.
-          changes.put(rename(key, newNames), utf8(rename(text, newNames)));
+          changes.put(
+              replaceHashes(key, newHashByOldHash), utf8(replaceHashes(text, newHashByOldHash)));
         });
-    return tokens.stream().map(RootTokens::describe).toList();
+    return tokens.stream().map(RootTokens::summarize).toList();
   }
 
   /** A root token's accessor and creation time, without the token itself. */
@@ -124,14 +132,15 @@ public final class RootTokens {
   /** Returns the root tokens in a snapshot, by storage key. */
   public static Map<String, Token> findAll(OpenSnapshot snapshot) throws IOException {
     Map<String, Token> tokens = new HashMap<>();
-    recordsIn(snapshot).forEach((key, record) -> tokens.put(key, describe(record)));
+    rootTokenRecordsIn(snapshot).forEach((key, record) -> tokens.put(key, summarize(record)));
     return tokens;
   }
 
-  private static Map<String, JsonObject> recordsIn(OpenSnapshot snapshot) throws IOException {
+  private static Map<String, JsonObject> rootTokenRecordsIn(OpenSnapshot snapshot)
+      throws IOException {
     Map<String, JsonObject> records = new HashMap<>();
     snapshot.scan(
-        List.of(TOKENS),
+        List.of(TOKEN_ID_PREFIX),
         (key, content) -> {
           JsonObject token = StoredJson.parse(key, content.read());
           if (Json.texts(token, "policies").equals(List.of("root"))) {
@@ -141,7 +150,7 @@ public final class RootTokens {
     return records;
   }
 
-  private static Token describe(JsonObject record) {
+  private static Token summarize(JsonObject record) {
     return new Token(
         Json.text(record, "accessor").orElse(""),
         Instant.ofEpochSecond(Json.wholeNumber(record, "creation_time").orElse(0L)));
@@ -153,23 +162,23 @@ public final class RootTokens {
    */
   private static Map<String, String> newHashByOldHash(
       Collection<JsonObject> tokens, byte[] salt, byte[] newSalt) throws IOException {
-    Map<String, String> names = new HashMap<>();
+    Map<String, String> newHashes = new HashMap<>();
     for (JsonObject token : tokens) {
-      for (String value : List.of(field(token, "id"), field(token, "accessor"))) {
-        names.put(SaltedTokenIds.hashOf(salt, value), SaltedTokenIds.hashOf(newSalt, value));
+      for (String value : List.of(requireField(token, "id"), requireField(token, "accessor"))) {
+        newHashes.put(SaltedTokenIds.hashOf(salt, value), SaltedTokenIds.hashOf(newSalt, value));
       }
     }
-    return names;
+    return newHashes;
   }
 
-  private static String field(JsonObject token, String name) throws IOException {
+  private static String requireField(JsonObject token, String name) throws IOException {
     return Json.text(token, name).orElseThrow(() -> StoredJson.unknownFormatError("A root token"));
   }
 
-  private static String rename(String text, Map<String, String> newNames) {
-    return STORED_NAME
+  private static String replaceHashes(String text, Map<String, String> newHashByOldHash) {
+    return SALTED_HASH
         .matcher(text)
-        .replaceAll(name -> newNames.getOrDefault(name.group(), name.group()));
+        .replaceAll(name -> newHashByOldHash.getOrDefault(name.group(), name.group()));
   }
 
   private static byte[] utf8(String text) {

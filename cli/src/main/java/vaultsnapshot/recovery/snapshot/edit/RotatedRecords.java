@@ -10,7 +10,7 @@ import java.util.Set;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.StalePasswords;
-import vaultsnapshot.recovery.snapshot.items.Upgrades;
+import vaultsnapshot.recovery.snapshot.items.UpgradeRules;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
@@ -20,26 +20,26 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * use nothing that its own records lack.
  */
 final class RotatedRecords {
-  private static final String VERSIONS = "keys";
+  private static final String VERSIONS_FIELD = "keys";
 
   private RotatedRecords() {}
 
   /**
    * Returns whether the change only rotates an existing key or password.
    *
-   * @param cluster the running cluster's mounts
+   * @param clusterMounts the running cluster's mounts
    */
-  static boolean isRotation(RecordChange change, SnapshotMounts cluster) throws IOException {
-    NamespacedMount mount = cluster.byUuid(change.mountId()).orElse(null);
+  static boolean isRotation(RecordChange change, SnapshotMounts clusterMounts) throws IOException {
+    NamespacedMount mount = clusterMounts.byUuid(change.mountUuid()).orElse(null);
     if (mount == null
-        || !change.key().startsWith(cluster.storagePrefixOf(mount))
+        || !change.key().startsWith(clusterMounts.storagePrefixOf(mount))
         || change.before().isEmpty()
         || change.after().isEmpty()) {
       return false;
     }
-    String name = change.key().substring(cluster.storagePrefixOf(mount).length());
+    String relativeKey = change.key().substring(clusterMounts.storagePrefixOf(mount).length());
     return isRotation(
-        mount.entry().typeWithoutNsPrefix() + "/" + name,
+        mount.entry().typeWithoutNsPrefix() + "/" + relativeKey,
         change.before().get(),
         change.after().get());
   }
@@ -49,49 +49,51 @@ final class RotatedRecords {
    *
    * @param record the engine's type, followed by the record's storage key within the mount
    */
-  static boolean isRotation(String record, byte[] own, byte[] newer) throws IOException {
+  static boolean isRotation(String record, byte[] clusterContent, byte[] newerContent)
+      throws IOException {
     if (record.matches("transit/(policy|archive)/[^/]+")) {
       return isRotatedKey(
-          parseWithoutUnsetFields(record, own), parseWithoutUnsetFields(record, newer));
+          parseWithoutUnsetFields(record, clusterContent),
+          parseWithoutUnsetFields(record, newerContent));
     }
     if (record.matches("database/(config|static-role)/[^/]+")) {
       return Json.isIdentical(
-          withoutPassword(parseWithoutUnsetFields(record, own)),
-          withoutPassword(parseWithoutUnsetFields(record, newer)));
+          blankRotatedFields(parseWithoutUnsetFields(record, clusterContent)),
+          blankRotatedFields(parseWithoutUnsetFields(record, newerContent)));
     }
     return false;
   }
 
   private static JsonObject parseWithoutUnsetFields(String record, byte[] content)
       throws IOException {
-    return Upgrades.withoutUnsetFields(StoredJson.parse(record, content)).getAsJsonObject();
+    return UpgradeRules.withoutUnsetFields(StoredJson.parse(record, content)).getAsJsonObject();
   }
 
   /**
    * A recreated or trimmed key fails this check, because it lacks one of the cluster's versions.
    */
-  private static boolean isRotatedKey(JsonObject own, JsonObject newer) {
-    JsonObject ownVersions = removeVersions(own);
-    JsonObject newerVersions = removeVersions(newer);
-    JsonObject kept = newerVersions.deepCopy();
-    kept.keySet().retainAll(ownVersions.keySet());
-    return Json.isIdentical(own, newer)
-        && Json.isIdentical(ownVersions, kept)
-        && fieldsOf(ownVersions).containsAll(fieldsOf(newerVersions));
+  private static boolean isRotatedKey(JsonObject clusterContent, JsonObject newerContent) {
+    JsonObject clusterVersions = extractVersions(clusterContent);
+    JsonObject newerVersions = extractVersions(newerContent);
+    JsonObject sharedVersions = newerVersions.deepCopy();
+    sharedVersions.keySet().retainAll(clusterVersions.keySet());
+    return Json.isIdentical(clusterContent, newerContent)
+        && Json.isIdentical(clusterVersions, sharedVersions)
+        && fieldNamesOf(clusterVersions).containsAll(fieldNamesOf(newerVersions));
   }
 
   /** Takes the versions and their counters out of a key's record, and returns the versions. */
-  private static JsonObject removeVersions(JsonObject key) {
+  private static JsonObject extractVersions(JsonObject key) {
     key.remove("latest_version");
     key.remove("archive_version");
     JsonObject versions = new JsonObject();
     // A key's main record has its versions in a map, and its archive has them in a list.
-    if (key.get(VERSIONS) instanceof JsonObject byNumber) {
-      versions.asMap().putAll(byNumber.asMap());
-      key.remove(VERSIONS);
-    } else if (key.get(VERSIONS) instanceof JsonArray list) {
+    if (key.get(VERSIONS_FIELD) instanceof JsonObject versionsByNumber) {
+      versions.asMap().putAll(versionsByNumber.asMap());
+      key.remove(VERSIONS_FIELD);
+    } else if (key.get(VERSIONS_FIELD) instanceof JsonArray list) {
       list.forEach(version -> versions.add("[" + versions.size() + "]", version));
-      key.remove(VERSIONS);
+      key.remove(VERSIONS_FIELD);
     }
     // OpenBao fills in the public halves of the older RSA versions when it rotates a key.
     for (JsonElement version : versions.asMap().values()) {
@@ -102,7 +104,7 @@ final class RotatedRecords {
     return versions;
   }
 
-  private static Set<String> fieldsOf(JsonObject versions) {
+  private static Set<String> fieldNamesOf(JsonObject versions) {
     Set<String> fields = new HashSet<>();
     for (JsonElement version : versions.asMap().values()) {
       if (version instanceof JsonObject object) {
@@ -113,8 +115,8 @@ final class RotatedRecords {
   }
 
   /** Blanks what a rotation changes in a database connection or static role. */
-  private static JsonObject withoutPassword(JsonObject record) {
-    record.remove(StalePasswords.MARK);
+  private static JsonObject blankRotatedFields(JsonObject record) {
+    record.remove(StalePasswords.NEEDS_ROTATION_FIELD);
     for (String part : List.of("connection_details", "static_account")) {
       JsonObject account = Json.objectOrEmpty(record, part);
       account.remove("last_vault_rotation");

@@ -15,8 +15,8 @@ import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
  * drop an unknown file of the archive, and leave the records of an unknown seal as they are.
  */
 public final class UnknownContent {
-  public static final String OF_SNAPSHOT = "The snapshot";
-  public static final String OF_CLUSTER = "A fresh snapshot of the cluster";
+  public static final String SNAPSHOT_SUBJECT = "The snapshot";
+  public static final String CLUSTER_SUBJECT = "A fresh snapshot of the cluster";
 
   private UnknownContent() {}
 
@@ -35,13 +35,13 @@ public final class UnknownContent {
    * unpacked.
    */
   public static void requireNone(String subject, OpenSnapshot snapshot) throws IOException {
-    SealedSnapshot.Archive original = snapshot.archive().original();
-    if (original instanceof PackedArchive packed) {
-      try (InputStream archive = packed.bytes().open()) {
+    SealedSnapshot.Archive originalArchive = snapshot.archive().original();
+    if (originalArchive instanceof PackedArchive packed) {
+      try (InputStream archive = packed.byteSource().open()) {
         requireNone(subject, ArchiveVerifier.verify(archive).unknownContent());
       }
     } else {
-      try (UnpackedArchive.Pass pass = (UnpackedArchive.Pass) original.open()) {
+      try (UnpackedArchive.Pass pass = (UnpackedArchive.Pass) originalArchive.open()) {
         requireNone(subject, pass.unknownContent());
       }
     }
@@ -51,13 +51,14 @@ public final class UnknownContent {
    * Refuses a snapshot if verifying its archive found unknown content.
    *
    * @param subject the words that name the snapshot at the start of the error message
-   * @param unknown descriptions of the unknown content, from the archive verifier
+   * @param unknownContent descriptions of the unknown content, from the archive verifier
    */
-  public static void requireNone(String subject, List<String> unknown) throws ExplainedException {
-    if (!unknown.isEmpty()) {
+  public static void requireNone(String subject, List<String> unknownContent)
+      throws ExplainedException {
+    if (!unknownContent.isEmpty()) {
       throw new Refusal(
           "%s has content that this release of the CLI doesn't recognize: %s. Continuing could lose or corrupt that content, so nothing was changed. Use a newer release of vault-snapshot (docs/reference/versions.md). Or, to replace all of the cluster's data with a snapshot, use Vault's own 'vault operator raft snapshot restore'."
-              .formatted(subject, String.join(", ", unknown)));
+              .formatted(subject, String.join(", ", unknownContent)));
     }
   }
 }

@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
 /** Keeps records that a newer version or the other product wrote out of the running cluster. */
-record VersionGuard(ServerVersion snapshot, ServerVersion cluster) {
+record VersionGuard(ServerVersion snapshotVersion, ServerVersion clusterVersion) {
   private static final int MAX_PATHS = 10;
 
   static VersionGuard between(OpenSnapshot snapshot, OpenSnapshot cluster) throws IOException {
@@ -20,53 +20,55 @@ record VersionGuard(ServerVersion snapshot, ServerVersion cluster) {
   /** Fails unless the cluster can read the snapshot's roles, which are written through the API. */
   void requireReadableRoles() throws ExplainedException {
     requireSameProduct();
-    if (cluster.isOlderThan(snapshot)) {
-      throw mayMisread("the roles that you selected");
+    if (clusterVersion.isOlderThan(snapshotVersion)) {
+      throw mayMisreadError("the roles that you selected");
     }
   }
 
   /**
    * Fails unless the cluster can read what these changes write.
    *
-   * @param current the running cluster's mounts
+   * @param clusterMounts the running cluster's mounts
    */
-  void requireReadable(SnapshotMerge.Changes changes, SnapshotMounts current) throws IOException {
+  void requireReadable(SnapshotMerge.Changes changes, SnapshotMounts clusterMounts)
+      throws IOException {
     requireSameProduct();
-    if (!cluster.isOlderThan(snapshot)) {
+    if (!clusterVersion.isOlderThan(snapshotVersion)) {
       return;
     }
-    Set<String> refused = new TreeSet<>();
-    changes.mounts().forEach(mount -> refused.add(mount.pathText()));
+    Set<String> refusedItems = new TreeSet<>();
+    changes.mounts().forEach(mount -> refusedItems.add(mount.pathText()));
     for (RecordChange record : changes.records()) {
-      if (!RotatedRecords.isRotation(record, current)) {
-        refused.add(record.item());
+      if (!RotatedRecords.isRotation(record, clusterMounts)) {
+        refusedItems.add(record.itemPath());
       }
     }
     if (!changes.identities().isEmpty()) {
-      refused.add("entities and groups");
+      refusedItems.add("entities and groups");
     }
-    if (!refused.isEmpty()) {
-      throw mayMisread(firstOf(refused));
+    if (!refusedItems.isEmpty()) {
+      throw mayMisreadError(formatFirstPaths(refusedItems));
     }
   }
 
-  private static String firstOf(Set<String> paths) {
-    String first = String.join(", ", paths.stream().limit(MAX_PATHS).toList());
-    int more = paths.size() - MAX_PATHS;
-    return Printable.escapeLine(more > 0 ? "%s and %d more".formatted(first, more) : first);
+  private static String formatFirstPaths(Set<String> paths) {
+    String shownPaths = String.join(", ", paths.stream().limit(MAX_PATHS).toList());
+    int omittedCount = paths.size() - MAX_PATHS;
+    return Printable.escapeLine(
+        omittedCount > 0 ? "%s and %d more".formatted(shownPaths, omittedCount) : shownPaths);
   }
 
   private void requireSameProduct() throws ExplainedException {
-    if (snapshot.isOpenBao() != cluster.isOpenBao()) {
+    if (snapshotVersion.isOpenBao() != clusterVersion.isOpenBao()) {
       throw new ExplainedException(
           "The snapshot comes from %s, but the cluster runs %s. From a different product, you can recover only KV secrets, policies, CAs, and transit keys that the cluster doesn't have. For other items, use a snapshot from the cluster's own product."
-              .formatted(snapshot, cluster));
+              .formatted(snapshotVersion, clusterVersion));
     }
   }
 
-  private ExplainedException mayMisread(String items) {
+  private ExplainedException mayMisreadError(String items) {
     return new ExplainedException(
         "The snapshot comes from %s, but the cluster runs %s, which may misread %s. From a newer version, you can recover KV secrets, policies, missing transit keys that you name individually, and the rotations of transit keys and database passwords whose settings haven't changed. PKI issuers need a command of their own. Leave out the other items, or use a snapshot from the cluster's version or an older one. After a rollback, see docs/outage/upgrade-failed.md#if-recover-refuses-an-item"
-            .formatted(snapshot, cluster, items));
+            .formatted(snapshotVersion, clusterVersion, items));
   }
 }

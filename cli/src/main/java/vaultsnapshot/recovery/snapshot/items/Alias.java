@@ -9,17 +9,17 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.AliasField;
 
 /** An identity alias, which maps a name in an auth method to an entity or group. */
 public final class Alias {
-  private final ProtobufMessage stored;
+  private final ProtobufMessage storedMessage;
 
-  Alias(ProtobufMessage stored) {
-    this.stored = stored;
+  Alias(ProtobufMessage storedMessage) {
+    this.storedMessage = storedMessage;
   }
 
   /** Creates an alias from its JSON in an API response. */
-  static Alias fromApi(JsonObject shown) {
+  static Alias fromApi(JsonObject apiJson) {
     return new Alias(
         Identity.messageFromStrings(
-                shown,
+                apiJson,
                 Map.of(
                     "id",
                     AliasField.ID,
@@ -31,33 +31,33 @@ public final class Alias {
                     AliasField.NAME))
             .withMessages(
                 AliasField.CUSTOM_METADATA,
-                Identity.toMapEntries(Json.objectOrEmpty(shown, "custom_metadata")))
-            .withFlag(AliasField.LOCAL, Json.flag(shown, "local").orElse(false)));
+                Identity.toMapEntries(Json.objectOrEmpty(apiJson, "custom_metadata")))
+            .withFlag(AliasField.LOCAL, Json.flag(apiJson, "local").orElse(false)));
   }
 
-  ProtobufMessage stored() {
-    return stored;
+  ProtobufMessage storedMessage() {
+    return storedMessage;
   }
 
   Alias withId(String id) {
-    return new Alias(stored.withTexts(AliasField.ID, List.of(id)));
+    return new Alias(storedMessage.withTexts(AliasField.ID, List.of(id)));
   }
 
-  Alias withOwner(String id) {
-    return new Alias(stored.withTexts(AliasField.CANONICAL_ID, List.of(id)));
+  Alias withOwnerId(String id) {
+    return new Alias(storedMessage.withTexts(AliasField.CANONICAL_ID, List.of(id)));
   }
 
   public String id() {
-    return stored.text(AliasField.ID);
+    return storedMessage.text(AliasField.ID);
   }
 
   /** Returns the ID of the alias's entity or group. */
-  public String owner() {
-    return stored.text(AliasField.CANONICAL_ID);
+  public String ownerId() {
+    return storedMessage.text(AliasField.CANONICAL_ID);
   }
 
   public String accessor() {
-    return stored.text(AliasField.MOUNT_ACCESSOR);
+    return storedMessage.text(AliasField.MOUNT_ACCESSOR);
   }
 
   /**
@@ -65,11 +65,11 @@ public final class Alias {
    * StorageKeyParser#describeAlias}, because it can be an AppRole role ID.
    */
   public String name() {
-    return stored.text(AliasField.NAME);
+    return storedMessage.text(AliasField.NAME);
   }
 
   public JsonObject customMetadata() {
-    return Identity.mapEntriesToJson(stored.messages(AliasField.CUSTOM_METADATA));
+    return Identity.mapEntriesToJson(storedMessage.messages(AliasField.CUSTOM_METADATA));
   }
 
   /**
@@ -77,7 +77,7 @@ public final class Alias {
    * an alias separately from its entity.
    */
   public boolean isLocal() {
-    return stored.number(AliasField.LOCAL) != 0;
+    return storedMessage.number(AliasField.LOCAL) != 0;
   }
 
   /**

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /**
  * How the API spells stored fields, and which of them are durations. JSON output and saved plans
- * keep the names of {@link FieldRules#planName}, because scripts and earlier files have those.
+ * keep the names of {@link FieldRules#planFieldName}, because scripts and earlier files have those.
  */
 public final class ApiFields {
   private static final Map<String, String> IRREGULAR_NAMES =
@@ -20,16 +20,16 @@ public final class ApiFields {
 
   private static final Pattern WORD_BOUNDARY = Pattern.compile("(?<=[a-z])(?=[A-Z])");
 
-  private static final Pattern DURATION =
+  private static final Pattern DURATION_FIELD_NAME =
       Pattern.compile("(.*_)?(ttl|period|leeway|max_age|duration)");
 
   /** Matches a positive, whole number of seconds in nanoseconds, which is how Go stores it. */
-  private static final Pattern NANOSECONDS = Pattern.compile("\\d{1,9}0{9}");
+  private static final Pattern WHOLE_SECONDS_IN_NANOS = Pattern.compile("\\d{1,9}0{9}");
 
   private ApiFields() {}
 
-  static String snakeCase(String stored) {
-    return WORD_BOUNDARY.matcher(stored).replaceAll("_").toLowerCase(Locale.ROOT);
+  static String snakeCase(String storedText) {
+    return WORD_BOUNDARY.matcher(storedText).replaceAll("_").toLowerCase(Locale.ROOT);
   }
 
   /** Returns the API's name for a field of a storage record. */
@@ -42,23 +42,26 @@ public final class ApiFields {
     return IRREGULAR_NAMES.getOrDefault(name, name);
   }
 
-  public static boolean isDuration(String name) {
-    return DURATION.matcher(name).matches();
+  public static boolean isDurationField(String name) {
+    return DURATION_FIELD_NAME.matcher(name).matches();
   }
 
   /** Returns a stored duration, or nothing unless it is a positive, whole number of seconds. */
-  public static Optional<Duration> duration(String stored) {
-    return Optional.of(stored)
-        .filter(NANOSECONDS.asMatchPredicate())
+  public static Optional<Duration> parseDuration(String storedText) {
+    return Optional.of(storedText)
+        .filter(WHOLE_SECONDS_IN_NANOS.asMatchPredicate())
         .map(nanos -> Duration.ofNanos(Long.parseLong(nanos)));
   }
 
   /** Returns a field's value as a user would type it, such as {@code 1h} for its nanoseconds. */
   public static String displayValue(String name, String value) {
-    return duration(value).filter(_ -> isDuration(name)).map(ApiFields::text).orElse(value);
+    return parseDuration(value)
+        .filter(_ -> isDurationField(name))
+        .map(ApiFields::formatDuration)
+        .orElse(value);
   }
 
-  public static String text(Duration duration) {
+  public static String formatDuration(Duration duration) {
     return duration.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
   }
 }

@@ -1,7 +1,7 @@
 package vaultsnapshot.recovery.snapshot.items;
 
 import static java.util.Map.entry;
-import static vaultsnapshot.recovery.snapshot.items.ItemTable.BOOKKEEPING;
+import static vaultsnapshot.recovery.snapshot.items.ItemTable.BOOKKEEPING_CATEGORY;
 import static vaultsnapshot.recovery.snapshot.items.RecordType.json;
 import static vaultsnapshot.recovery.snapshot.items.RecordType.jsonWithTokenSettings;
 import static vaultsnapshot.recovery.snapshot.items.RecordType.routine;
@@ -65,7 +65,8 @@ final class AuthMethodRows {
             "auth/github",
             List.of(
                 jsonWithTokenSettings("config", "$0").showing("organization"),
-                json("struct/(map/(?:teams|users)/.+)", "$1").showing(AuthKind.GITHUB_POLICIES))),
+                json("struct/(map/(?:teams|users)/.+)", "$1")
+                    .showing(AuthKind.GITHUB_POLICY_FIELD))),
         entry("auth/aws", aws()),
         entry("auth/alicloud", List.of(jsonWithTokenSettings("role/.+", "$0"))),
         entry(
@@ -73,7 +74,7 @@ final class AuthMethodRows {
             List.of(
                 json("config", "$0")
                     .withAccount("client_secret", "client_id tenant_id")
-                    .withRotatedCredentials(EngineRows.AZURE_ROTATION),
+                    .withRotatedCredentials(EngineRows.AZURE_ROTATED_FIELDS),
                 jsonWithTokenSettings("role/.+", "$0"))),
         entry(
             "auth/gcp",
@@ -120,8 +121,8 @@ final class AuthMethodRows {
     return json("(user|group)/(.+)", "$1s/$2").showing("Policies Groups");
   }
 
-  private static RecordType ldapConfig(String name) {
-    return jsonWithTokenSettings(name, "$0")
+  private static RecordType ldapConfig(String storageKey) {
+    return jsonWithTokenSettings(storageKey, "$0")
         .withAccount("bindpass", "binddn url")
         .withAccount("ClientTLSKey", "ClientTLSCert");
   }
@@ -129,9 +130,9 @@ final class AuthMethodRows {
   private static List<RecordType> aws() {
     return List.of(
         routine("(whitelist|accesslist)/identity/.*", "tokens"),
-        routine("config/version", BOOKKEEPING),
+        routine("config/version", BOOKKEEPING_CATEGORY),
         json("blacklist/roletag/(.+)", "roletag-denylist/$1")
-            .withExpiry(Expiry.fromField("expiration_time")),
+            .withExpiry(ExpiryRule.fromField("expiration_time")),
         jsonWithTokenSettings("role/.+", "$0")
             .showing("auth_type bound_iam_principal_arn_list")
             .withCredentials("role_id hmac_key")

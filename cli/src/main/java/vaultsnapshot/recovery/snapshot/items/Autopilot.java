@@ -14,9 +14,9 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
  */
 public final class Autopilot {
   /** The API path of the autopilot configuration, below {@code sys/}. */
-  public static final String NAME = "storage/raft/autopilot/configuration";
+  public static final String API_PATH = "storage/raft/autopilot/configuration";
 
-  public static final String RECORD = "core/raft/autopilot/configuration";
+  public static final String STORAGE_KEY = "core/raft/autopilot/configuration";
 
   private Autopilot() {}
 
@@ -32,32 +32,32 @@ public final class Autopilot {
    * Converts the stored autopilot configuration to the API's format. The server stores a zero for
    * each setting that has its default, so this fills in the defaults.
    */
-  public static JsonObject settings(JsonObject stored) {
+  public static JsonObject toApiSettings(JsonObject storedConfig) {
     JsonObject settings = defaults();
-    for (String name : stored.keySet()) {
-      JsonElement value = stored.get(name);
+    for (String name : storedConfig.keySet()) {
+      JsonElement value = storedConfig.get(name);
       if (FieldRules.isSet(value) && !value.equals(new JsonPrimitive("0s"))) {
         settings.add(name, value);
       }
     }
     // The server stores cleanup_dead_servers in this field: 1 is true, and 2 is false.
-    if (settings.remove("cleanup_dead_servers_value") instanceof JsonPrimitive sent) {
-      settings.addProperty("cleanup_dead_servers", sent.getAsInt() == 1);
+    if (settings.remove("cleanup_dead_servers_value") instanceof JsonPrimitive cleanupCode) {
+      settings.addProperty("cleanup_dead_servers", cleanupCode.getAsInt() == 1);
     }
     return settings;
   }
 
   /** Returns a snapshot's settings that the cluster doesn't have, as the API takes them. */
-  public static Map<String, String> differences(OpenSnapshot snapshot, OpenSnapshot cluster)
+  public static Map<String, String> differingSettings(OpenSnapshot snapshot, OpenSnapshot cluster)
       throws IOException {
-    Map<String, String> wanted = settingsIn(snapshot);
-    wanted.entrySet().removeAll(settingsIn(cluster).entrySet());
-    return wanted;
+    Map<String, String> snapshotSettings = settingsIn(snapshot);
+    snapshotSettings.entrySet().removeAll(settingsIn(cluster).entrySet());
+    return snapshotSettings;
   }
 
   private static Map<String, String> settingsIn(OpenSnapshot snapshot) throws IOException {
     Map<String, String> values = new TreeMap<>(Map.of("cleanup_dead_servers", "false"));
-    settings(snapshot.coreJson(RECORD).orElseGet(JsonObject::new))
+    toApiSettings(snapshot.coreJson(STORAGE_KEY).orElseGet(JsonObject::new))
         .asMap()
         .forEach((name, value) -> values.put(name, value.getAsString()));
     return values;

@@ -1,7 +1,7 @@
 package vaultsnapshot.recovery.snapshot.items;
 
 import static java.util.Map.entry;
-import static vaultsnapshot.recovery.snapshot.items.ItemTable.BOOKKEEPING;
+import static vaultsnapshot.recovery.snapshot.items.ItemTable.BOOKKEEPING_CATEGORY;
 import static vaultsnapshot.recovery.snapshot.items.RecordType.json;
 import static vaultsnapshot.recovery.snapshot.items.RecordType.routine;
 import static vaultsnapshot.recovery.snapshot.items.RecordType.row;
@@ -23,14 +23,14 @@ final class EngineRows {
    * The fields that an Azure secrets engine or auth method changes when it rotates its root
    * credentials.
    */
-  static final String AZURE_ROTATION =
+  static final String AZURE_ROTATED_FIELDS =
       "client_secret_key_id new_client_secret new_client_secret_key_id new_client_secret_created new_client_secret_expiration_date root_password_expiration_date";
 
   /**
    * The fields that identify a database connection's user and server. The list has several names
    * for the server's address, because each plugin uses its own.
    */
-  private static final String DATABASE_ACCOUNT =
+  private static final String DATABASE_ACCOUNT_FIELDS =
       "connection_details.username connection_details.connection_url connection_details.url connection_details.host connection_details.hosts connection_details.port";
 
   private static final JsonObject KV_DEFAULTS = Json.of("delete_version_after", "0s");
@@ -40,7 +40,7 @@ final class EngineRows {
    * library. They count as routine records, because each check-in rotates the password. {@link
    * StalePasswords} handles them when a library is recovered.
    */
-  private static final RecordType LIBRARY_ACCOUNTS =
+  private static final RecordType LIBRARY_ACCOUNTS_ROW =
       routine("(checkout|password)/.+", "library check-outs");
 
   private EngineRows() {}
@@ -75,7 +75,7 @@ final class EngineRows {
             List.of(
                 json("config", "$0")
                     .withAccount("client_secret", "client_id tenant_id")
-                    .withRotatedCredentials(AZURE_ROTATION),
+                    .withRotatedCredentials(AZURE_ROTATED_FIELDS),
                 json("roles/.+", "$0"))),
         entry(
             "gcp",
@@ -145,7 +145,7 @@ final class EngineRows {
             .showing("max_versions cas_required delete_version_after")
             .withDefaults(KV_DEFAULTS),
         row(Form.ENGINE_KEY, "[^/]+/(salt|(archive|policy)/metadata)", "$0"),
-        routine("[^/]+/upgrading", BOOKKEEPING));
+        routine("[^/]+/upgrading", BOOKKEEPING_CATEGORY));
   }
 
   private static List<RecordType> transit() {
@@ -158,8 +158,8 @@ final class EngineRows {
             .withCredentials("keys latest_version min_available_version")
             .withRotatedCredentials("archive_version archive_min_version")
             .ignoring("backup_info restore_info")
-            .withNested("keys")
-            .withRecreationRule(RecreationRule::ofTransitKey)
+            .withServerDefinedObjects("keys")
+            .withRecreationRule(RecreationRule::isTransitKeyRecreated)
             .withKeyMaterial(),
         row(Form.COMPANION, "archive/(.+)", "keys/$1"),
         row(Form.ENGINE_KEY, "import/.*", "$0"),
@@ -175,10 +175,11 @@ final class EngineRows {
         routine("((unified-)?(crls|delta-wal)/.*|crl|delta-crl)", "revocation lists"),
         routine("(cross-revocation-queue|unified-revocation)/.*", "revocation lists"),
         routine(
-            "config/(legacyMigrationBundleLog|auto-tidy-last-run|ca_bundle\\.bak)", BOOKKEEPING),
+            "config/(legacyMigrationBundleLog|auto-tidy-last-run|ca_bundle\\.bak)",
+            BOOKKEEPING_CATEGORY),
         json("revoked/(.+)", "cert/$1")
             .ignoring("issuer_id")
-            .withExpiry(Expiry.ofCertificate("certificate_bytes"))
+            .withExpiry(ExpiryRule.ofCertificate("certificate_bytes"))
             .recoveredOnlyByExactPath(),
         json("role/(.+)", "roles/$1")
             .showing("allowed_domains_list allow_any_name allow_subdomains allow_localhost")
@@ -190,7 +191,7 @@ final class EngineRows {
         json("cel/role/(.+)", "cel/roles/$1"),
         row(Form.NAMED_JSON, "config/(issuer/.+)", "$1")
             .showing("name revoked")
-            .withExpiry(Expiry.ofCertificate("certificate"))
+            .withExpiry(ExpiryRule.ofCertificate("certificate"))
             .ignoring("id last_modified ca_chain version")
             .withKeyMaterial(),
         row(Form.NAMED_JSON, "config/(key/.+)", "$1")
@@ -215,7 +216,7 @@ final class EngineRows {
   private static List<RecordType> ssh() {
     return List.of(
         routine("otp/.*", "leases"),
-        routine("config/migrationLog", BOOKKEEPING),
+        routine("config/migrationLog", BOOKKEEPING_CATEGORY),
         row(Form.ENGINE_KEY, "salt", "$0"),
         json("roles/.+", "$0")
             .showing("key_type allowed_users default_user allowed_domains ttl max_ttl"),
@@ -236,28 +237,28 @@ final class EngineRows {
         json("config/.+", "$0")
             .showing("plugin_name allowed_roles password_policy")
             .withUserMap("connection_details")
-            .withAccount("connection_details.password", DATABASE_ACCOUNT)
+            .withAccount("connection_details.password", DATABASE_ACCOUNT_FIELDS)
             .withAccount(
                 "connection_details.private_key",
-                DATABASE_ACCOUNT + " connection_details.tls_certificate"),
+                DATABASE_ACCOUNT_FIELDS + " connection_details.tls_certificate"),
         json("role/(.+)", "roles/$1")
             .showing("db_name")
             .showingDurations("default_ttl max_ttl")
-            .withNested("statements")
+            .withServerDefinedObjects("statements")
             .ignoring("name"),
         staticRole("static-roles/$1")
             .showing("db_name static_account.rotation_schedule")
             .withRotatedCredentials("static_account.private_key")
-            .withNested("statements")
+            .withServerDefinedObjects("statements")
             .ignoring("name static_account.schedule"));
   }
 
-  private static RecordType staticRole(String path) {
-    return json("static-role/(.+)", path)
+  private static RecordType staticRole(String pathTemplate) {
+    return json("static-role/(.+)", pathTemplate)
         .showing("static_account.username")
         .showingDurations("static_account.rotation_period")
         .withAccount("static_account.password", "static_account.username static_account.dn db_name")
-        .ignoring(StalePasswords.MARK)
+        .ignoring(StalePasswords.NEEDS_ROTATION_FIELD)
         .withRotatedCredentials("static_account.password static_account.last_password")
         .withRotatedCredentials(
             "static_account.last_vault_rotation static_account.next_vault_rotation");
@@ -272,7 +273,7 @@ final class EngineRows {
         json("role/.+", "$0"),
         staticRole("$0"),
         json("library/.+", "$0"),
-        LIBRARY_ACCOUNTS);
+        LIBRARY_ACCOUNTS_ROW);
   }
 
   private static List<RecordType> activeDirectory() {
@@ -287,7 +288,7 @@ final class EngineRows {
             .withExternalCallOnRead(),
         RecordType.rotatedPassword("creds/.+"),
         json("library/.+", "$0"),
-        LIBRARY_ACCOUNTS);
+        LIBRARY_ACCOUNTS_ROW);
   }
 
   private static List<RecordType> aws() {

@@ -25,21 +25,22 @@ public record FieldChange(
         name, credential, Optional.empty(), Optional.empty(), List.of(), List.of());
   }
 
-  FieldChange withValues(String before, String after) {
+  FieldChange withValues(String oldValue, String newValue) {
     return new FieldChange(
-        name, credential, Optional.of(before), Optional.of(after), removed, added);
+        name, credential, Optional.of(oldValue), Optional.of(newValue), removed, added);
   }
 
-  FieldChange withElements(List<String> lost, List<String> gained) {
-    return new FieldChange(name, credential, from, to, lost, gained);
+  FieldChange withElements(List<String> removedElements, List<String> addedElements) {
+    return new FieldChange(name, credential, from, to, removedElements, addedElements);
   }
 
   /**
    * Returns a copy in which the given function has replaced each removed and added ID with a name.
    */
-  public FieldChange withIdsAsNames(UnaryOperator<String> names) {
+  public FieldChange withIdsReplacedByNames(UnaryOperator<String> idToName) {
     return withElements(
-        removed.stream().map(names).sorted().toList(), added.stream().map(names).sorted().toList());
+        removed.stream().map(idToName).sorted().toList(),
+        added.stream().map(idToName).sorted().toList());
   }
 
   public FieldChange reversed() {
@@ -49,7 +50,7 @@ public record FieldChange(
   /** Returns this change as a line of a plan, such as {@code change token_ttl from 1m to 1h}. */
   public String describe() {
     StringBuilder text = new StringBuilder("change " + name);
-    from.ifPresent(before -> text.append(" from " + before + " to " + to.orElseThrow()));
+    from.ifPresent(oldValue -> text.append(" from " + oldValue + " to " + to.orElseThrow()));
     removed.forEach(member -> text.append(" -").append(member));
     added.forEach(member -> text.append(" +").append(member));
     return text.toString();

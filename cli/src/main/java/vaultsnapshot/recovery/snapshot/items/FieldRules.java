@@ -50,19 +50,19 @@ public final class FieldRules {
           "max_ttl_duration", "max_ttl",
           "bound_iam_principal_arn_list", "bound_iam_principal_arn");
 
-  private final Set<String> shown = new LinkedHashSet<>();
-  private final Set<String> durations = new HashSet<>();
-  private final Set<String> credentials = new LinkedHashSet<>();
-  private final Set<String> ignored = new LinkedHashSet<>();
-  private final Set<String> maps = new HashSet<>();
-  private final Set<String> nested = new HashSet<>();
+  private final Set<String> shownFields = new LinkedHashSet<>();
+  private final Set<String> durationFields = new HashSet<>();
+  private final Set<String> credentialFields = new LinkedHashSet<>();
+  private final Set<String> ignoredFields = new LinkedHashSet<>();
+  private final Set<String> userMapFields = new HashSet<>();
+  private final Set<String> serverDefinedObjects = new HashSet<>();
   private final Set<String> flattenedObjects = new HashSet<>();
   private final JsonObject defaults = new JsonObject();
   private final List<Account> accounts = new ArrayList<>();
-  private final Set<String> downloaded = new HashSet<>();
+  private final Set<String> downloadedFields = new HashSet<>();
   private String addressField = "";
-  private Optional<String> document = Optional.empty();
-  private boolean showsNumbers;
+  private Optional<String> policyTextField = Optional.empty();
+  private boolean showsNumbersAndBooleans;
 
   /**
    * The fields of one account in an external system, which are only valid together.
@@ -78,9 +78,9 @@ public final class FieldRules {
    * Returns new rules for an item in the API's format. They allow displaying every number and
    * boolean, because those aren't secret.
    */
-  public static FieldRules ofApi() {
+  public static FieldRules forApiFormat() {
     FieldRules rules = new FieldRules();
-    rules.showsNumbers = true;
+    rules.showsNumbersAndBooleans = true;
     return rules;
   }
 
@@ -89,61 +89,62 @@ public final class FieldRules {
    * ignored in comparisons.
    */
   public FieldRules showValues(String fields) {
-    return add(shown, fields);
+    return addFields(shownFields, fields);
   }
 
   /** Marks the field that holds a policy's text, which plans show as a line-by-line diff. */
-  public FieldRules withDocument(String field) {
-    document = Optional.of(field);
+  public FieldRules markPolicyText(String field) {
+    policyTextField = Optional.of(field);
     return this;
   }
 
-  public Optional<String> document() {
-    return document;
+  public Optional<String> policyTextField() {
+    return policyTextField;
   }
 
   /** Marks these fields as safe to display, and as durations that are stored in nanoseconds. */
   FieldRules showDurations(String fields) {
-    return add(durations, fields).showValues(fields);
+    return addFields(durationFields, fields).showValues(fields);
   }
 
   /**
    * Marks these fields as credentials: values that clients or external systems depend on, such as
    * passwords, role IDs and key material, and the counters of their versions.
    */
-  FieldRules withCredentials(String fields) {
-    return add(credentials, fields);
+  FieldRules markCredentials(String fields) {
+    return addFields(credentialFields, fields);
   }
 
   /**
    * Declares an account in an external system, whose fields are only valid together.
    *
-   * @param password the fields that hold the account's secret, which are marked as credentials
-   * @param others the fields that the secret is tied to, such as a username and URL
+   * @param passwordFields the fields that hold the account's secret, which are marked as
+   *     credentials
+   * @param otherFields the fields that the secret is tied to, such as a username and URL
    */
-  FieldRules withAccount(String password, String others) {
-    Set<String> bound = new LinkedHashSet<>();
-    add(bound, others);
-    accounts.add(new Account(List.of(password.split(" ")), List.copyOf(bound)));
-    return withCredentials(password);
+  FieldRules addAccount(String passwordFields, String otherFields) {
+    Set<String> boundFields = new LinkedHashSet<>();
+    addFields(boundFields, otherFields);
+    accounts.add(new Account(List.of(passwordFields.split(" ")), List.copyOf(boundFields)));
+    return markCredentials(passwordFields);
   }
 
   /**
    * Excludes these fields from comparisons, typically because the server changes them on its own.
    */
   public FieldRules ignore(String fields) {
-    return add(ignored, fields);
+    return addFields(ignoredFields, fields);
   }
 
   /**
    * Marks fields whose values the server downloads from a URL, such as a CRL's serial numbers. They
    * count as equal if both states of the item have the same URL.
    *
-   * @param address the name of the field that holds the URL
+   * @param urlField the name of the field that holds the URL
    */
-  FieldRules markDownloaded(String fields, String address) {
-    addressField = address;
-    return add(downloaded, fields);
+  FieldRules markDownloaded(String fields, String urlField) {
+    addressField = urlField;
+    return addFields(downloadedFields, fields);
   }
 
   /**
@@ -152,29 +153,29 @@ public final class FieldRules {
    * {@code a.b}.
    */
   FieldRules markUserMap(String field) {
-    return add(maps, field);
+    return addFields(userMapFields, field);
   }
 
   /**
    * Marks nested objects that have only server-defined fields and no user-defined maps, so that
    * their unset fields are ignored.
    */
-  FieldRules markNested(String fields) {
-    return add(nested, fields);
+  FieldRules markServerDefinedObjects(String fields) {
+    return addFields(serverDefinedObjects, fields);
   }
 
   /**
    * Sets the values that fields have when they are missing from an item. Only defaults other than
    * Go's zero values need to be listed.
    */
-  public FieldRules withDefaults(JsonObject values) {
+  public FieldRules addDefaults(JsonObject values) {
     defaults.asMap().putAll(values.asMap());
     return this;
   }
 
-  private FieldRules add(Set<String> rule, String fields) {
+  private FieldRules addFields(Set<String> fieldSet, String fields) {
     for (String field : fields.strip().split("\\s+", -1)) {
-      rule.add(field);
+      fieldSet.add(field);
       if (field.contains(".")) {
         flattenedObjects.add(field.substring(0, field.indexOf('.')));
       }
@@ -182,16 +183,16 @@ public final class FieldRules {
     return this;
   }
 
-  public Set<String> shown() {
-    return Collections.unmodifiableSet(shown);
+  public Set<String> shownFields() {
+    return Collections.unmodifiableSet(shownFields);
   }
 
-  public Set<String> credentials() {
-    return Collections.unmodifiableSet(credentials);
+  public Set<String> credentialFields() {
+    return Collections.unmodifiableSet(credentialFields);
   }
 
-  public Set<String> ignored() {
-    return Collections.unmodifiableSet(ignored);
+  public Set<String> ignoredFields() {
+    return Collections.unmodifiableSet(ignoredFields);
   }
 
   public List<Account> accounts() {
@@ -204,17 +205,19 @@ public final class FieldRules {
    * A password is left out if its username or address has changed, because reverting it wouldn't be
    * safe.
    */
-  public List<String> erasedPasswords(JsonObject old, JsonObject later) {
-    Set<String> erased = new LinkedHashSet<>();
-    Set<String> elsewhere = new HashSet<>();
+  public List<String> erasedPasswordFields(JsonObject earlierState, JsonObject laterState) {
+    Set<String> erasedFields = new LinkedHashSet<>();
+    Set<String> unsafeToRevertFields = new HashSet<>();
     for (Account account : accounts) {
       boolean isErased =
-          account.passwordFields().stream().noneMatch(field -> isSet(later.get(field)))
-              && differingFields(account.fieldsBoundToPassword(), old, later).isEmpty();
-      (isErased ? erased : elsewhere).addAll(differingFields(account.passwordFields(), old, later));
+          account.passwordFields().stream().noneMatch(field -> isSet(laterState.get(field)))
+              && differingFields(account.fieldsBoundToPassword(), earlierState, laterState)
+                  .isEmpty();
+      (isErased ? erasedFields : unsafeToRevertFields)
+          .addAll(differingFields(account.passwordFields(), earlierState, laterState));
     }
-    erased.removeAll(elsewhere);
-    return List.copyOf(erased);
+    erasedFields.removeAll(unsafeToRevertFields);
+    return List.copyOf(erasedFields);
   }
 
   public JsonObject defaults() {
@@ -226,32 +229,34 @@ public final class FieldRules {
    * top-level fields named {@code a.b}.
    */
   public JsonObject flatten(JsonObject record) {
-    JsonObject flat = new JsonObject();
+    JsonObject flatRecord = new JsonObject();
     for (Map.Entry<String, JsonElement> field : record.entrySet()) {
-      if (field.getValue() instanceof JsonObject inner
+      if (field.getValue() instanceof JsonObject nestedObject
           && flattenedObjects.contains(field.getKey())) {
-        inner.asMap().forEach((name, value) -> flat.add(field.getKey() + "." + name, value));
+        nestedObject
+            .asMap()
+            .forEach((name, value) -> flatRecord.add(field.getKey() + "." + name, value));
       } else {
-        flat.add(field.getKey(), field.getValue());
+        flatRecord.add(field.getKey(), field.getValue());
       }
     }
-    return flat;
+    return flatRecord;
   }
 
   /**
    * Turns top-level fields named {@code a.b} back into nested objects, which reverses {@link
    * #flatten}.
    */
-  public JsonObject unflatten(JsonObject flat) {
+  public JsonObject unflatten(JsonObject flatRecord) {
     JsonObject record = new JsonObject();
-    for (String field : flat.keySet()) {
-      String outer = field.substring(0, Math.max(field.indexOf('.'), 0));
-      if (flattenedObjects.contains(outer)) {
-        JsonObject inner = Json.objectOrEmpty(record, outer);
-        inner.add(field.substring(outer.length() + 1), flat.get(field));
-        record.add(outer, inner);
+    for (String field : flatRecord.keySet()) {
+      String objectName = field.substring(0, Math.max(field.indexOf('.'), 0));
+      if (flattenedObjects.contains(objectName)) {
+        JsonObject nestedObject = Json.objectOrEmpty(record, objectName);
+        nestedObject.add(field.substring(objectName.length() + 1), flatRecord.get(field));
+        record.add(objectName, nestedObject);
       } else if (!record.has(field)) {
-        record.add(field, flat.get(field));
+        record.add(field, flatRecord.get(field));
       }
     }
     return record;
@@ -279,8 +284,8 @@ public final class FieldRules {
     boolean hasSameAddress =
         isSet(one.get(addressField)) && one.get(addressField).equals(other.get(addressField));
     return fields.stream()
-        .filter(field -> !(hasSameAddress && downloaded.contains(field)))
-        .filter(field -> !isSame(field, valueOf(one, field), valueOf(other, field)))
+        .filter(field -> !(hasSameAddress && downloadedFields.contains(field)))
+        .filter(field -> !isSame(field, normalizedValue(one, field), normalizedValue(other, field)))
         .toList();
   }
 
@@ -291,7 +296,7 @@ public final class FieldRules {
   public List<String> differingFields(JsonObject one, JsonObject other) {
     Set<String> fields = new LinkedHashSet<>(one.keySet());
     fields.addAll(other.keySet());
-    fields.removeAll(ignored);
+    fields.removeAll(ignoredFields);
     return differingFields(fields, one, other);
   }
 
@@ -301,7 +306,8 @@ public final class FieldRules {
    */
   public List<FieldChange> changesBetween(JsonObject from, JsonObject to) {
     return differingFields(from, to).stream()
-        .map(field -> describe(field, valueOf(from, field), valueOf(to, field)))
+        .map(
+            field -> toFieldChange(field, normalizedValue(from, field), normalizedValue(to, field)))
         .toList();
   }
 
@@ -309,13 +315,13 @@ public final class FieldRules {
    * Returns a field's value for comparisons. A missing field has its default, and a zero value,
    * such as an empty string, becomes JSON null unless it is an entry of a map.
    */
-  public JsonElement valueOf(JsonObject item, String field) {
+  public JsonElement normalizedValue(JsonObject item, String field) {
     JsonElement value = item.has(field) ? item.get(field) : defaults.get(field);
     if (value == null) {
       return JsonNull.INSTANCE;
     }
     int dot = field.indexOf('.');
-    boolean isEntryOfMap = dot > 0 && maps.contains(field.substring(0, dot));
+    boolean isEntryOfMap = dot > 0 && userMapFields.contains(field.substring(0, dot));
     return isEntryOfMap || isSet(value) ? value : JsonNull.INSTANCE;
   }
 
@@ -324,22 +330,22 @@ public final class FieldRules {
    * field.
    */
   public static boolean isSet(@Nullable JsonElement value) {
-    if (!(value instanceof JsonPrimitive single)) {
+    if (!(value instanceof JsonPrimitive primitive)) {
       return value != null && !isEmpty(value);
     }
-    if (single.isBoolean()) {
-      return single.getAsBoolean();
+    if (primitive.isBoolean()) {
+      return primitive.getAsBoolean();
     }
-    String text = single.getAsString();
-    return single.isNumber() ? !text.equals("0") : !text.isEmpty() && !text.equals(ZERO_TIME);
+    String text = primitive.getAsString();
+    return primitive.isNumber() ? !text.equals("0") : !text.isEmpty() && !text.equals(ZERO_TIME);
   }
 
   private boolean isSame(String field, JsonElement one, JsonElement other) {
-    if (nested.contains(field)) {
-      return isSame(Upgrades.withoutUnsetFields(one), Upgrades.withoutUnsetFields(other));
+    if (serverDefinedObjects.contains(field)) {
+      return isSame(UpgradeRules.withoutUnsetFields(one), UpgradeRules.withoutUnsetFields(other));
     }
-    if (shown.contains(field) && isList(one) && isList(other)) {
-      return Set.copyOf(members(one)).equals(Set.copyOf(members(other)));
+    if (shownFields.contains(field) && isList(one) && isList(other)) {
+      return Set.copyOf(elementsOf(one)).equals(Set.copyOf(elementsOf(other)));
     }
     return isSame(one, other);
   }
@@ -352,9 +358,10 @@ public final class FieldRules {
     if (isEmpty(one) && isEmpty(other)) {
       return true;
     }
-    if (one instanceof JsonObject entries && other instanceof JsonObject others) {
-      return entries.keySet().equals(others.keySet())
-          && entries.keySet().stream().allMatch(key -> isSame(entries.get(key), others.get(key)));
+    if (one instanceof JsonObject entries && other instanceof JsonObject otherFields) {
+      return entries.keySet().equals(otherFields.keySet())
+          && entries.keySet().stream()
+              .allMatch(key -> isSame(entries.get(key), otherFields.get(key)));
     }
     return Json.isIdentical(one, other);
   }
@@ -365,20 +372,20 @@ public final class FieldRules {
         || (value instanceof JsonObject object && object.isEmpty());
   }
 
-  public FieldChange describe(String field, JsonElement from, JsonElement to) {
-    FieldChange change = FieldChange.of(planName(field), credentials.contains(field));
-    if (shown.contains(field) && isList(from) && isList(to)) {
+  public FieldChange toFieldChange(String field, JsonElement from, JsonElement to) {
+    FieldChange change = FieldChange.of(planFieldName(field), credentialFields.contains(field));
+    if (shownFields.contains(field) && isList(from) && isList(to)) {
       return change.withElements(elementsNotIn(from, to), elementsNotIn(to, from));
     }
     if (mayShow(field, from) && mayShow(field, to)) {
-      return change.withValues(text(field, from, to), text(field, to, from));
+      return change.withValues(formatValue(field, from, to), formatValue(field, to, from));
     }
     return change;
   }
 
   private boolean mayShow(String field, JsonElement value) {
-    if (value instanceof JsonPrimitive single) {
-      return shown.contains(field) || (showsNumbers && !single.isString());
+    if (value instanceof JsonPrimitive primitive) {
+      return shownFields.contains(field) || (showsNumbersAndBooleans && !primitive.isString());
     }
     return value.isJsonNull();
   }
@@ -387,7 +394,7 @@ public final class FieldRules {
    * Returns a stored field's name in plans and diffs. See also {@link
    * ApiFields#apiNameOfPlanField}.
    */
-  public static String planName(String field) {
+  public static String planFieldName(String field) {
     String name = API_NAMES.getOrDefault(field, field.substring(field.indexOf('.') + 1));
     return ApiFields.snakeCase(name);
   }
@@ -399,7 +406,7 @@ public final class FieldRules {
             && list.asList().stream().allMatch(JsonElement::isJsonPrimitive));
   }
 
-  private static List<String> members(JsonElement list) {
+  private static List<String> elementsOf(JsonElement list) {
     if (list.isJsonNull()) {
       return List.of();
     }
@@ -407,19 +414,19 @@ public final class FieldRules {
   }
 
   private static List<String> elementsNotIn(JsonElement list, JsonElement other) {
-    Set<String> common = Set.copyOf(members(other));
-    return members(list).stream().filter(member -> !common.contains(member)).toList();
+    Set<String> otherElements = Set.copyOf(elementsOf(other));
+    return elementsOf(list).stream().filter(member -> !otherElements.contains(member)).toList();
   }
 
   /**
    * Formats a field's value for display. An unset value is shown as "false", "0" or "none",
    * depending on the type of {@code other}, the field's value in the item's other state.
    */
-  private String text(String field, JsonElement value, JsonElement other) {
-    if (value instanceof JsonPrimitive single) {
-      return durations.contains(field) && single.isNumber()
-          ? ApiFields.text(Duration.ofNanos(single.getAsLong()))
-          : single.getAsString();
+  private String formatValue(String field, JsonElement value, JsonElement other) {
+    if (value instanceof JsonPrimitive primitive) {
+      return durationFields.contains(field) && primitive.isNumber()
+          ? ApiFields.formatDuration(Duration.ofNanos(primitive.getAsLong()))
+          : primitive.getAsString();
     }
     JsonPrimitive example = other.getAsJsonPrimitive();
     if (example.isBoolean()) {

@@ -30,12 +30,12 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.MapEntryField;
  */
 public final class Identity {
   /** The pseudo-field that is reported as changed when aliases were deleted and recreated. */
-  public static final String ALIAS_IDS = "alias_ids";
+  public static final String ALIAS_IDS_FIELD = "alias_ids";
 
   private static final Pattern GENERATED_NAME = Pattern.compile("entity_[0-9a-f]{8}([.-].*)?");
 
   private final Kind kind;
-  private final ProtobufMessage stored;
+  private final ProtobufMessage storedMessage;
 
   public enum Kind {
     ENTITY,
@@ -47,45 +47,45 @@ public final class Identity {
     LOCAL_ALIAS
   }
 
-  private Identity(Kind kind, ProtobufMessage stored) {
+  private Identity(Kind kind, ProtobufMessage storedMessage) {
     this.kind = kind;
-    this.stored = stored;
+    this.storedMessage = storedMessage;
   }
 
-  public static Identity entity(ProtobufMessage stored) {
-    return new Identity(Kind.ENTITY, stored);
+  public static Identity entity(ProtobufMessage storedMessage) {
+    return new Identity(Kind.ENTITY, storedMessage);
   }
 
-  public static Identity group(ProtobufMessage stored) {
-    boolean isExternal = stored.text(GroupField.TYPE).equals("external");
-    return new Identity(isExternal ? Kind.EXTERNAL_GROUP : Kind.INTERNAL_GROUP, stored);
+  public static Identity group(ProtobufMessage storedMessage) {
+    boolean isExternal = storedMessage.text(GroupField.TYPE).equals("external");
+    return new Identity(isExternal ? Kind.EXTERNAL_GROUP : Kind.INTERNAL_GROUP, storedMessage);
   }
 
   /**
    * Creates an entity or group from its JSON in an API response. The result has no MFA secrets,
    * because the API doesn't return them.
    */
-  public static Identity fromApi(JsonObject shown) {
-    List<ProtobufMessage> metadata = toMapEntries(Json.objectOrEmpty(shown, "metadata"));
-    List<String> policies = Json.texts(shown, "policies");
-    if (!shown.has("type")) {
+  public static Identity fromApi(JsonObject apiJson) {
+    List<ProtobufMessage> metadata = toMapEntries(Json.objectOrEmpty(apiJson, "metadata"));
+    List<String> policies = Json.texts(apiJson, "policies");
+    if (!apiJson.has("type")) {
       return entity(
-              messageFromStrings(shown, Map.of("id", EntityField.ID, "name", EntityField.NAME))
+              messageFromStrings(apiJson, Map.of("id", EntityField.ID, "name", EntityField.NAME))
                   .withMessages(EntityField.METADATA, metadata)
                   .withTexts(EntityField.POLICIES, policies)
-                  .withFlag(EntityField.DISABLED, Json.flag(shown, "disabled").orElse(false)))
-          .withAliases(Json.objects(shown, "aliases").stream().map(Alias::fromApi));
+                  .withFlag(EntityField.DISABLED, Json.flag(apiJson, "disabled").orElse(false)))
+          .withAliases(Json.objects(apiJson, "aliases").stream().map(Alias::fromApi));
     }
     return group(
             messageFromStrings(
-                    shown,
+                    apiJson,
                     Map.of("id", GroupField.ID, "name", GroupField.NAME, "type", GroupField.TYPE))
                 .withTexts(GroupField.POLICIES, policies)
                 .withMessages(GroupField.METADATA, metadata))
-        .withParents(Json.texts(shown, "parent_group_ids"))
-        .withMembers(Json.texts(shown, "member_entity_ids"))
+        .withParentIds(Json.texts(apiJson, "parent_group_ids"))
+        .withMemberIds(Json.texts(apiJson, "member_entity_ids"))
         .withAliases(
-            Json.object(shown, "alias")
+            Json.object(apiJson, "alias")
                 .filter(alias -> !alias.isEmpty())
                 .map(Alias::fromApi)
                 .stream());
@@ -94,13 +94,13 @@ public final class Identity {
   /**
    * Copies string fields of an API response into a new protobuf message.
    *
-   * @param numbers the protobuf field number for each field name in the response
+   * @param fieldNumbers the protobuf field number for each field name in the response
    */
-  static ProtobufMessage messageFromStrings(JsonObject shown, Map<String, Integer> numbers) {
+  static ProtobufMessage messageFromStrings(JsonObject apiJson, Map<String, Integer> fieldNumbers) {
     ProtobufMessage message = ProtobufMessage.empty();
-    for (Map.Entry<String, Integer> field : numbers.entrySet()) {
+    for (Map.Entry<String, Integer> field : fieldNumbers.entrySet()) {
       message =
-          message.withTexts(field.getValue(), Json.text(shown, field.getKey()).stream().toList());
+          message.withTexts(field.getValue(), Json.text(apiJson, field.getKey()).stream().toList());
     }
     return message;
   }
@@ -113,8 +113,8 @@ public final class Identity {
         .toList();
   }
 
-  static Identity localAlias(ProtobufMessage stored) {
-    return new Identity(Kind.LOCAL_ALIAS, stored);
+  static Identity localAlias(ProtobufMessage storedMessage) {
+    return new Identity(Kind.LOCAL_ALIAS, storedMessage);
   }
 
   public Kind kind() {
@@ -146,63 +146,63 @@ public final class Identity {
   }
 
   public String id() {
-    return stored.text(idField());
+    return storedMessage.text(idField());
   }
 
   public String name() {
     return kind == Kind.LOCAL_ALIAS
         ? ""
-        : stored.text(isEntity() ? EntityField.NAME : GroupField.NAME);
+        : storedMessage.text(isEntity() ? EntityField.NAME : GroupField.NAME);
   }
 
   public List<String> policies() {
-    return kind == Kind.LOCAL_ALIAS ? List.of() : stored.texts(policiesField());
+    return kind == Kind.LOCAL_ALIAS ? List.of() : storedMessage.texts(policiesField());
   }
 
   public boolean isDisabled() {
-    return isEntity() && stored.number(EntityField.DISABLED) != 0;
+    return isEntity() && storedMessage.number(EntityField.DISABLED) != 0;
   }
 
   public JsonObject metadata() {
     return mapEntriesToJson(
         kind == Kind.LOCAL_ALIAS
             ? List.of()
-            : stored.messages(isEntity() ? EntityField.METADATA : GroupField.METADATA));
+            : storedMessage.messages(isEntity() ? EntityField.METADATA : GroupField.METADATA));
   }
 
   public List<Alias> aliases() {
     if (kind == Kind.LOCAL_ALIAS) {
-      return List.of(new Alias(stored));
+      return List.of(new Alias(storedMessage));
     }
-    return stored.messages(aliasesField()).stream().map(Alias::new).toList();
+    return storedMessage.messages(aliasesField()).stream().map(Alias::new).toList();
   }
 
   /**
    * Returns the IDs of an internal group's member entities. The list is empty for an external
    * group, because logins determine its members.
    */
-  public List<String> members() {
-    return kind == Kind.INTERNAL_GROUP ? storedMembers() : List.of();
+  public List<String> memberIds() {
+    return kind == Kind.INTERNAL_GROUP ? storedMemberIds() : List.of();
   }
 
-  public List<String> storedMembers() {
-    return isGroup() ? stored.texts(GroupField.MEMBER_ENTITY_IDS) : List.of();
+  public List<String> storedMemberIds() {
+    return isGroup() ? storedMessage.texts(GroupField.MEMBER_ENTITY_IDS) : List.of();
   }
 
   /** Returns the IDs of this group's parent groups. */
-  public List<String> parents() {
-    return isGroup() ? stored.texts(GroupField.PARENT_GROUP_IDS) : List.of();
+  public List<String> parentIds() {
+    return isGroup() ? storedMessage.texts(GroupField.PARENT_GROUP_IDS) : List.of();
   }
 
   /** Returns the IDs of the MFA methods for which an entity has a secret. */
-  public Set<String> mfaMethods() {
+  public Set<String> mfaMethodIds() {
     return mfaSecrets().keySet();
   }
 
   private Map<String, ProtobufMessage> mfaSecrets() {
     Map<String, ProtobufMessage> secrets = new TreeMap<>();
     if (isEntity()) {
-      stored
+      storedMessage
           .messages(EntityField.MFA_SECRETS)
           .forEach(pair -> secrets.put(pair.text(MapEntryField.KEY), pair));
     }
@@ -265,7 +265,7 @@ public final class Identity {
   }
 
   /** Returns whether a name has the form that Vault generates for an entity at its first login. */
-  public static boolean hasGeneratedName(String name) {
+  public static boolean isGeneratedName(String name) {
     return GENERATED_NAME.matcher(name).matches();
   }
 
@@ -274,16 +274,17 @@ public final class Identity {
    * name, and no policies or metadata.
    */
   public boolean isAutoCreatedByLogin() {
-    boolean hasGeneratedName = isEntity() && hasGeneratedName(name());
+    boolean hasGeneratedName = isEntity() && isGeneratedName(name());
     return hasGeneratedName && policies().isEmpty() && metadata().isEmpty();
   }
 
-  private Identity with(ProtobufMessage changed) {
-    return new Identity(kind, changed);
+  private Identity withMessage(ProtobufMessage changedMessage) {
+    return new Identity(kind, changedMessage);
   }
 
   private Identity withAliases(Stream<Alias> aliases) {
-    return with(stored.withMessages(aliasesField(), aliases.map(Alias::stored).toList()));
+    return withMessage(
+        storedMessage.withMessages(aliasesField(), aliases.map(Alias::storedMessage).toList()));
   }
 
   /**
@@ -291,24 +292,24 @@ public final class Identity {
    * have only one alias per auth method.
    */
   public Identity withAlias(Alias alias) {
-    Stream<Alias> others =
+    Stream<Alias> otherAliases =
         aliases().stream().filter(other -> !other.accessor().equals(alias.accessor()));
-    return withAliases(Stream.concat(others, Stream.of(alias)));
+    return withAliases(Stream.concat(otherAliases, Stream.of(alias)));
   }
 
   /**
    * Returns a copy in which the function has replaced the identity's own ID and the IDs of its
    * members and parent groups. The aliases get the new owner ID, as do the placeholder alias IDs
-   * that {@link #forApi} builds from it.
+   * that {@link #withOnlyApiWritableFields} builds from it.
    */
-  public Identity withIds(UnaryOperator<String> ids) {
+  public Identity withMappedIds(UnaryOperator<String> ids) {
     String newId = ids.apply(id());
     Stream<Alias> aliases =
         aliases().stream()
-            .map(alias -> alias.withOwner(newId).withId(alias.id().replace(id(), newId)));
-    return with(stored.withTexts(idField(), List.of(newId)))
-        .withMembers(storedMembers().stream().map(ids).toList())
-        .withParents(parents().stream().map(ids).toList())
+            .map(alias -> alias.withOwnerId(newId).withId(alias.id().replace(id(), newId)));
+    return withMessage(storedMessage.withTexts(idField(), List.of(newId)))
+        .withMemberIds(storedMemberIds().stream().map(ids).toList())
+        .withParentIds(parentIds().stream().map(ids).toList())
         .withAliases(aliases);
   }
 
@@ -317,7 +318,7 @@ public final class Identity {
    * removed. Nor can it choose alias IDs, so each is replaced with a placeholder made of the
    * owner's ID, the mount accessor and the alias's name.
    */
-  public Identity forApi() {
+  public Identity withOnlyApiWritableFields() {
     return withMfaSecrets(Map.of())
         .withAliases(
             aliases().stream().map(alias -> alias.withId(id() + " " + alias.accessorAndName())));
@@ -328,8 +329,8 @@ public final class Identity {
   }
 
   /** Returns a copy without aliases, member entities and parent groups. */
-  public Identity withoutLinks() {
-    return withAliases(Stream.of()).withMembers(List.of()).withParents(List.of());
+  public Identity withoutAliasesAndMemberships() {
+    return withAliases(Stream.of()).withMemberIds(List.of()).withParentIds(List.of());
   }
 
   /**
@@ -349,7 +350,7 @@ public final class Identity {
    *     policies is copied from its stored protobuf message
    */
   public Identity withSettings(JsonObject settings, Identity source) {
-    Map<String, Integer> numbers =
+    Map<String, Integer> fieldNumbers =
         isEntity()
             ? Map.of(
                 "name",
@@ -359,44 +360,51 @@ public final class Identity {
                 "disabled",
                 EntityField.DISABLED)
             : Map.of("name", GroupField.NAME, "metadata", GroupField.METADATA);
-    ProtobufMessage changed = stored.withTexts(policiesField(), Json.texts(settings, "policies"));
-    JsonObject own = settings();
-    for (Map.Entry<String, Integer> field : numbers.entrySet()) {
-      boolean differs = !own.get(field.getKey()).equals(settings.get(field.getKey()));
+    ProtobufMessage changedMessage =
+        storedMessage.withTexts(policiesField(), Json.texts(settings, "policies"));
+    JsonObject currentSettings = settings();
+    for (Map.Entry<String, Integer> field : fieldNumbers.entrySet()) {
+      boolean differs = !currentSettings.get(field.getKey()).equals(settings.get(field.getKey()));
       if (differs) {
-        changed = changed.withFieldOf(source.stored, field.getValue());
+        changedMessage = changedMessage.withFieldOf(source.storedMessage, field.getValue());
       }
     }
-    return with(changed);
+    return withMessage(changedMessage);
   }
 
   /** Returns the IDs of the entities that were merged into this one. */
   public List<String> mergedIds() {
-    return isEntity() ? stored.texts(EntityField.MERGED_ENTITY_IDS) : List.of();
+    return isEntity() ? storedMessage.texts(EntityField.MERGED_ENTITY_IDS) : List.of();
   }
 
   public Identity withMergedIds(Collection<String> ids) {
-    return isEntity() ? with(stored.withTexts(EntityField.MERGED_ENTITY_IDS, ids)) : this;
+    return isEntity()
+        ? withMessage(storedMessage.withTexts(EntityField.MERGED_ENTITY_IDS, ids))
+        : this;
   }
 
-  public Identity withMembers(Collection<String> ids) {
-    return isGroup() ? with(stored.withTexts(GroupField.MEMBER_ENTITY_IDS, ids)) : this;
+  public Identity withMemberIds(Collection<String> ids) {
+    return isGroup()
+        ? withMessage(storedMessage.withTexts(GroupField.MEMBER_ENTITY_IDS, ids))
+        : this;
   }
 
-  public Identity withParents(Collection<String> ids) {
-    return isGroup() ? with(stored.withTexts(GroupField.PARENT_GROUP_IDS, ids)) : this;
+  public Identity withParentIds(Collection<String> ids) {
+    return isGroup()
+        ? withMessage(storedMessage.withTexts(GroupField.PARENT_GROUP_IDS, ids))
+        : this;
   }
 
   /** Returns whether one of this entity's MFA secrets is missing or different in a later state. */
   public boolean hasMfaSecretsMissingFrom(Identity later) {
     Map<String, ProtobufMessage> laterSecrets = later.mfaSecrets();
     for (Map.Entry<String, ProtobufMessage> secret : mfaSecrets().entrySet()) {
-      byte[] ownValue = secret.getValue().bytes(MapEntryField.VALUE);
+      byte[] earlierValue = secret.getValue().bytes(MapEntryField.VALUE);
       byte[] laterValue =
           laterSecrets
               .getOrDefault(secret.getKey(), ProtobufMessage.empty())
               .bytes(MapEntryField.VALUE);
-      if (!Arrays.equals(ownValue, laterValue)) {
+      if (!Arrays.equals(earlierValue, laterValue)) {
         return true;
       }
     }
@@ -412,26 +420,32 @@ public final class Identity {
     List<ProtobufMessage> secrets = new ArrayList<>();
     sources.forEach(
         (method, entity) -> secrets.add(Objects.requireNonNull(entity.mfaSecrets().get(method))));
-    return isEntity() ? with(stored.withMessages(EntityField.MFA_SECRETS, secrets)) : this;
+    return isEntity()
+        ? withMessage(storedMessage.withMessages(EntityField.MFA_SECRETS, secrets))
+        : this;
   }
 
   /**
    * Returns the protobuf message that this kind of identity storage bucket holds for this identity,
    * if any. An entity is split in two, because its local aliases are stored in a separate bucket.
    */
-  public Optional<ProtobufMessage> storedIn(IdentityBucket.Kind bucket) {
+  public Optional<ProtobufMessage> messageForBucket(IdentityBucket.Kind bucketKind) {
     if (isGroup()) {
-      return bucket == IdentityBucket.Kind.GROUPS ? Optional.of(stored) : Optional.empty();
+      return bucketKind == IdentityBucket.Kind.GROUPS
+          ? Optional.of(storedMessage)
+          : Optional.empty();
     }
-    List<ProtobufMessage> local =
-        aliases().stream().filter(Alias::isLocal).map(Alias::stored).toList();
-    return switch (bucket) {
+    List<ProtobufMessage> localAliases =
+        aliases().stream().filter(Alias::isLocal).map(Alias::storedMessage).toList();
+    return switch (bucketKind) {
       case ENTITIES ->
-          Optional.of(withAliases(aliases().stream().filter(alias -> !alias.isLocal())).stored);
+          Optional.of(
+              withAliases(aliases().stream().filter(alias -> !alias.isLocal())).storedMessage);
       case LOCAL_ALIASES ->
-          local.isEmpty()
+          localAliases.isEmpty()
               ? Optional.empty()
-              : Optional.of(ProtobufMessage.empty().withMessages(LocalAliasesField.ALIASES, local));
+              : Optional.of(
+                  ProtobufMessage.empty().withMessages(LocalAliasesField.ALIASES, localAliases));
       case GROUPS -> Optional.empty();
     };
   }
@@ -440,7 +454,7 @@ public final class Identity {
    * Returns the fields by which two states of an identity are compared. Timestamps and the aliases'
    * {@code metadata} are left out, because logins change them.
    */
-  public JsonObject fields() {
+  public JsonObject comparedFields() {
     JsonObject customMetadata = new JsonObject();
     aliases().stream()
         .filter(alias -> !alias.customMetadata().isEmpty())
@@ -459,15 +473,15 @@ public final class Identity {
         "disabled",
         isDisabled(),
         "members",
-        members(),
+        memberIds(),
         "parent_groups",
-        parents(),
+        parentIds(),
         "aliases",
         aliases().stream().map(Alias::accessorAndName).sorted().toList(),
-        ALIAS_IDS,
+        ALIAS_IDS_FIELD,
         aliases().stream().map(Alias::id).sorted().toList(),
         "canonical_id",
-        kind == Kind.LOCAL_ALIAS ? aliases().getFirst().owner() : "",
+        kind == Kind.LOCAL_ALIAS ? aliases().getFirst().ownerId() : "",
         "metadata",
         metadata(),
         "custom_metadata",
@@ -489,9 +503,10 @@ public final class Identity {
    * Returns whether two states of an identity have aliases with the same mount accessors and names
    * but different IDs, which means that an alias was recreated.
    */
-  public static boolean hasOtherAliasIds(ItemPart one, ItemPart other) {
-    boolean hasSameLogins = one.fields().get("aliases").equals(other.fields().get("aliases"));
-    return hasSameLogins && !one.fields().get(ALIAS_IDS).equals(other.fields().get(ALIAS_IDS));
+  public static boolean hasRecreatedAliases(ItemPart one, ItemPart other) {
+    boolean hasSameAliasNames = one.fields().get("aliases").equals(other.fields().get("aliases"));
+    return hasSameAliasNames
+        && !one.fields().get(ALIAS_IDS_FIELD).equals(other.fields().get(ALIAS_IDS_FIELD));
   }
 
   /**
@@ -499,25 +514,27 @@ public final class Identity {
    * change in the result leads from the later state back to this one.
    */
   public ItemComparison compareWithLater(Identity later) {
-    return ItemComparison.backward(toDetachedPart(), later.toDetachedPart());
+    return ItemComparison.backward(toPartWithoutStorageKey(), later.toPartWithoutStorageKey());
   }
 
-  public ItemPart toDetachedPart() {
+  public ItemPart toPartWithoutStorageKey() {
     return toPart(new ParsedStorageKey(ItemTable.IDENTITIES, "", "", "", ""));
   }
 
   ItemPart toPart(ParsedStorageKey parsedKey) {
     ItemPart part =
-        new ItemPart(parsedKey, parsedKey.type(), id(), parsedKey.mountPath() + path(), fields());
+        new ItemPart(
+            parsedKey, parsedKey.type(), id(), parsedKey.mountPath() + path(), comparedFields());
     part.isCreatedByServer = kind == Kind.LOCAL_ALIAS || isAutoCreatedByLogin();
     return part;
   }
 
   static JsonObject mapEntriesToJson(List<ProtobufMessage> pairs) {
-    Map<String, String> sorted = new TreeMap<>();
-    pairs.forEach(pair -> sorted.put(pair.text(MapEntryField.KEY), pair.text(MapEntryField.VALUE)));
+    Map<String, String> sortedEntries = new TreeMap<>();
+    pairs.forEach(
+        pair -> sortedEntries.put(pair.text(MapEntryField.KEY), pair.text(MapEntryField.VALUE)));
     JsonObject map = new JsonObject();
-    sorted.forEach(map::addProperty);
+    sortedEntries.forEach(map::addProperty);
     return map;
   }
 }

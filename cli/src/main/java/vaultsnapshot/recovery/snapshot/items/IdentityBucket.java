@@ -27,7 +27,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * and a protobuf {@code Any}.
  */
 public final class IdentityBucket {
-  private static final String TYPES = "type.googleapis.com/identity.";
+  private static final String TYPE_URL_PREFIX = "type.googleapis.com/identity.";
 
   /** The bucket's protobuf {@code Item} messages, by entity or group ID. */
   private final Map<String, ProtobufMessage> items = new LinkedHashMap<>();
@@ -52,7 +52,7 @@ public final class IdentityBucket {
      * Returns the storage key, relative to the identity mount, of the bucket that holds the entity
      * or group with this ID.
      */
-    public String nameFor(String id) {
+    public String relativeKeyFor(String id) {
       try {
         return storagePrefix
             + (MessageDigest.getInstance("MD5").digest(id.getBytes(UTF_8))[0] & 0xff);
@@ -78,16 +78,16 @@ public final class IdentityBucket {
         bucket.items.put(item.text(BucketItemField.ID), item);
         bucket.identities.addAll(identitiesIn(item.message(BucketItemField.MESSAGE)));
       }
-    } catch (IOException | RuntimeException otherForm) {
+    } catch (IOException | RuntimeException unknownFormat) {
       throw StoredJson.unknownFormatError(key);
     }
     return bucket;
   }
 
-  private static List<Identity> identitiesIn(ProtobufMessage typed) throws IOException {
-    String typeUrl = typed.text(AnyField.TYPE_URL);
+  private static List<Identity> identitiesIn(ProtobufMessage anyMessage) throws IOException {
+    String typeUrl = anyMessage.text(AnyField.TYPE_URL);
     String type = typeUrl.substring(typeUrl.lastIndexOf('.') + 1);
-    ProtobufMessage message = typed.message(AnyField.VALUE);
+    ProtobufMessage message = anyMessage.message(AnyField.VALUE);
     return switch (type) {
       case "Entity" -> List.of(Identity.entity(message));
       case "Group" -> List.of(Identity.group(message));
@@ -122,25 +122,25 @@ public final class IdentityBucket {
       items.remove(id);
       return;
     }
-    ProtobufMessage typed =
+    ProtobufMessage anyMessage =
         ProtobufMessage.empty()
-            .withTexts(AnyField.TYPE_URL, List.of(TYPES + kind.type))
+            .withTexts(AnyField.TYPE_URL, List.of(TYPE_URL_PREFIX + kind.type))
             .withMessages(AnyField.VALUE, List.of(message.get()));
     items.put(
         id,
         ProtobufMessage.empty()
             .withTexts(BucketItemField.ID, List.of(id))
-            .withMessages(BucketItemField.MESSAGE, List.of(typed)));
+            .withMessages(BucketItemField.MESSAGE, List.of(anyMessage)));
   }
 
   /**
    * Serializes the bucket without compression. The server compresses buckets, but reads both forms.
    *
-   * @param name the bucket's storage key, relative to the identity mount
+   * @param relativeKey the bucket's storage key, relative to the identity mount
    */
-  public byte[] toBytes(String name) {
+  public byte[] toBytes(String relativeKey) {
     return ProtobufMessage.empty()
-        .withTexts(BucketField.KEY, List.of(name))
+        .withTexts(BucketField.KEY, List.of(relativeKey))
         .withMessages(BucketField.ITEMS, items.values())
         .toBytes();
   }

@@ -17,7 +17,7 @@ public record IdentityChange(
     Optional<Identity> before,
     Optional<Identity> after) {
   /** Returns whether the identity is unchanged since the plan was made. */
-  public boolean appliesTo(Optional<Identity> current) {
+  public boolean isUnchangedSincePlanning(Optional<Identity> current) {
     if (before.isEmpty() || current.isEmpty()) {
       return before.isEmpty() && current.isEmpty();
     }

@@ -33,47 +33,47 @@ public final class IdentityStore {
   /**
    * Maps an entity's ID to the groups that it is a member of, and a group's ID to its child groups.
    */
-  private final Map<String, List<Identity>> listedBy = new HashMap<>();
+  private final Map<String, List<Identity>> groupsByReferencedId = new HashMap<>();
 
   private IdentityStore(Map<String, Identity> byId) {
     this.byId = byId;
     for (Identity identity : byId.values()) {
       byName.put(identity.nameKey(), identity);
       identity.aliasKeys().forEach(key -> byAlias.put(key, identity));
-      for (String id : identity.storedMembers()) {
-        listedBy.computeIfAbsent(id, _ -> new ArrayList<>()).add(identity);
+      for (String id : identity.storedMemberIds()) {
+        groupsByReferencedId.computeIfAbsent(id, _ -> new ArrayList<>()).add(identity);
       }
-      for (String id : identity.parents()) {
-        listedBy.computeIfAbsent(id, _ -> new ArrayList<>()).add(identity);
+      for (String id : identity.parentIds()) {
+        groupsByReferencedId.computeIfAbsent(id, _ -> new ArrayList<>()).add(identity);
       }
     }
   }
 
   public static IdentityStore of(Collection<Identity> identities) {
-    Map<String, Identity> all = new LinkedHashMap<>();
-    identities.forEach(identity -> all.put(identity.id(), identity));
-    return new IdentityStore(all);
+    Map<String, Identity> identitiesById = new LinkedHashMap<>();
+    identities.forEach(identity -> identitiesById.put(identity.id(), identity));
+    return new IdentityStore(identitiesById);
   }
 
   /** Reads the identities under the storage prefix of an {@code identity/} mount. */
   public static IdentityStore read(OpenSnapshot snapshot, String prefix) throws IOException {
-    Map<String, Identity> all = new LinkedHashMap<>();
-    List<Alias> local = new ArrayList<>();
+    Map<String, Identity> identitiesById = new LinkedHashMap<>();
+    List<Alias> localAliases = new ArrayList<>();
     snapshot.scan(
         List.of(prefix + "packer/"),
         (key, content) -> {
           for (Identity identity : IdentityBucket.read(key, content.read()).identities()) {
             if (identity.kind() == Identity.Kind.LOCAL_ALIAS) {
-              local.addAll(identity.aliases());
+              localAliases.addAll(identity.aliases());
             } else {
-              all.put(identity.id(), identity);
+              identitiesById.put(identity.id(), identity);
             }
           }
         });
-    for (Alias alias : local) {
-      all.computeIfPresent(alias.owner(), (_, entity) -> entity.withAlias(alias));
+    for (Alias alias : localAliases) {
+      identitiesById.computeIfPresent(alias.ownerId(), (_, entity) -> entity.withAlias(alias));
     }
-    return new IdentityStore(all);
+    return new IdentityStore(identitiesById);
   }
 
   /**
@@ -83,18 +83,18 @@ public final class IdentityStore {
    * provider knows who belongs to the group, and an old list would give access to people who have
    * left. Instead, the group gets the members of the group that currently has its alias.
    */
-  public IdentityStore with(Collection<IdentityChange> changes) {
-    Map<String, Identity> all = new LinkedHashMap<>(byId);
+  public IdentityStore withChanges(Collection<IdentityChange> changes) {
+    Map<String, Identity> identitiesById = new LinkedHashMap<>(byId);
     for (IdentityChange change : changes) {
-      all.remove(change.id());
-      change.after().ifPresent(after -> all.put(change.id(), withCurrentMembers(after)));
+      identitiesById.remove(change.id());
+      change.after().ifPresent(after -> identitiesById.put(change.id(), withCurrentMembers(after)));
     }
-    return new IdentityStore(all);
+    return new IdentityStore(identitiesById);
   }
 
   /** Returns the sorted names of the entities in an internal or external group. */
   public Set<String> memberNames(Identity group) {
-    return group.storedMembers().stream()
+    return group.storedMemberIds().stream()
         .flatMap(id -> get(id).stream())
         .map(Identity::name)
         .collect(Collectors.toCollection(TreeSet::new));
@@ -104,29 +104,29 @@ public final class IdentityStore {
    * Returns the names of the entities that are members of both this state of a group and its older
    * state. Members are matched by ID.
    */
-  public Set<String> commonMemberNames(Identity group, Identity older) {
-    Set<String> ids = new HashSet<>(group.storedMembers());
-    ids.retainAll(Set.copyOf(older.storedMembers()));
-    return memberNames(group.withMembers(ids));
+  public Set<String> commonMemberNames(Identity group, Identity olderGroup) {
+    Set<String> ids = new HashSet<>(group.storedMemberIds());
+    ids.retainAll(Set.copyOf(olderGroup.storedMemberIds()));
+    return memberNames(group.withMemberIds(ids));
   }
 
   /**
    * Returns a copy of an external group with the members of the group in this store that has the
-   * same alias, as {@link #with} would write it. Other identities are returned unchanged.
+   * same alias, as {@link #withChanges} would write it. Other identities are returned unchanged.
    */
   public Identity withCurrentMembers(Identity identity) {
     if (identity.kind() != Identity.Kind.EXTERNAL_GROUP) {
       return identity;
     }
-    Optional<Identity> current = get(identity.id());
-    if (current.isPresent() && current.get().loginKeys().equals(identity.loginKeys())) {
-      return identity.withMembers(current.get().storedMembers());
+    Optional<Identity> currentGroup = get(identity.id());
+    if (currentGroup.isPresent() && currentGroup.get().loginKeys().equals(identity.loginKeys())) {
+      return identity.withMemberIds(currentGroup.get().storedMemberIds());
     }
     Set<String> members = new LinkedHashSet<>();
-    for (String login : identity.loginKeys()) {
-      findByAlias(login).ifPresent(group -> members.addAll(group.storedMembers()));
+    for (String loginKey : identity.loginKeys()) {
+      findByAlias(loginKey).ifPresent(group -> members.addAll(group.storedMemberIds()));
     }
-    return identity.withMembers(members);
+    return identity.withMemberIds(members);
   }
 
   public IdentityStore map(UnaryOperator<Identity> change) {
@@ -145,7 +145,7 @@ public final class IdentityStore {
    * Returns the entity or group in this store that has the same name as {@code other}, ignoring
    * case. An entity never matches a group.
    */
-  public Optional<Identity> namesakeOf(Identity other) {
+  public Optional<Identity> findWithSameName(Identity other) {
     return Optional.ofNullable(byName.get(other.nameKey()));
   }
 
@@ -163,7 +163,7 @@ public final class IdentityStore {
    * child stores the IDs of its parents.
    */
   public List<Identity> groupsReferencing(Identity identity) {
-    return listedBy.getOrDefault(identity.id(), List.of()).stream()
+    return groupsByReferencedId.getOrDefault(identity.id(), List.of()).stream()
         .filter(group -> !identity.isEntity() || group.kind() == Identity.Kind.INTERNAL_GROUP)
         .toList();
   }
@@ -173,14 +173,14 @@ public final class IdentityStore {
    * an earlier state. If the group didn't exist in the earlier state, all its subgroups count, even
    * those that still stored its ID.
    */
-  public List<Identity> groupsGainedSince(IdentityStore earlier, Identity identity) {
-    Set<String> before =
-        earlier.get(identity.id()).stream()
-            .flatMap(then -> earlier.groupsReferencing(then).stream())
+  public List<Identity> groupsGainedSince(IdentityStore earlierStore, Identity identity) {
+    Set<String> earlierGroupIds =
+        earlierStore.get(identity.id()).stream()
+            .flatMap(earlierIdentity -> earlierStore.groupsReferencing(earlierIdentity).stream())
             .map(Identity::id)
             .collect(Collectors.toSet());
     return groupsReferencing(identity).stream()
-        .filter(group -> !before.contains(group.id()))
+        .filter(group -> !earlierGroupIds.contains(group.id()))
         .toList();
   }
 
@@ -188,30 +188,30 @@ public final class IdentityStore {
    * Returns the identities that are directly related to this one: an entity's internal groups, or a
    * group's parent groups, child groups and, if it is internal, member entities.
    */
-  public Set<Identity> linkedTo(Identity identity) {
-    Set<Identity> linked = new LinkedHashSet<>(groupsReferencing(identity));
-    Stream.concat(identity.members().stream(), identity.parents().stream())
-        .forEach(id -> get(id).ifPresent(linked::add));
-    return linked;
+  public Set<Identity> directlyRelatedTo(Identity identity) {
+    Set<Identity> relatedIdentities = new LinkedHashSet<>(groupsReferencing(identity));
+    Stream.concat(identity.memberIds().stream(), identity.parentIds().stream())
+        .forEach(id -> get(id).ifPresent(relatedIdentities::add));
+    return relatedIdentities;
   }
 
   /** Returns the policies that an entity has by itself and through all of its groups. */
   public Set<PolicyName> policiesOf(Identity entity) {
     Set<PolicyName> policies = PolicyName.allOf(entity.policies());
-    policies.addAll(policiesOfGroups(listedBy.getOrDefault(entity.id(), List.of())));
+    policies.addAll(policiesOfGroups(groupsByReferencedId.getOrDefault(entity.id(), List.of())));
     return policies;
   }
 
   /** Returns the policies of these groups and of all their ancestors. */
-  public Set<PolicyName> policiesOfGroups(List<Identity> direct) {
+  public Set<PolicyName> policiesOfGroups(List<Identity> directGroups) {
     Set<PolicyName> policies = new HashSet<>();
-    Set<String> seen = new HashSet<>();
-    Deque<Identity> groups = new ArrayDeque<>(direct);
+    Set<String> visitedIds = new HashSet<>();
+    Deque<Identity> groups = new ArrayDeque<>(directGroups);
     while (!groups.isEmpty()) {
       Identity group = groups.remove();
-      if (seen.add(group.id())) {
+      if (visitedIds.add(group.id())) {
         policies.addAll(PolicyName.allOf(group.policies()));
-        group.parents().forEach(parent -> get(parent).ifPresent(groups::add));
+        group.parentIds().forEach(parent -> get(parent).ifPresent(groups::add));
       }
     }
     return policies;
@@ -222,10 +222,10 @@ public final class IdentityStore {
    * starts with two such entities merges them, and either one can lose its ID. So a write that
    * would create such a duplicate is refused.
    */
-  public Set<String> duplicates() {
+  public Set<String> duplicateIds() {
     Set<String> ids = new HashSet<>();
     for (Identity identity : byId.values()) {
-      List<Identity> holders = new ArrayList<>(namesakeOf(identity).stream().toList());
+      List<Identity> holders = new ArrayList<>(findWithSameName(identity).stream().toList());
       identity.aliasKeys().forEach(key -> findByAlias(key).ifPresent(holders::add));
       for (Identity holder : holders) {
         if (!holder.id().equals(identity.id())) {

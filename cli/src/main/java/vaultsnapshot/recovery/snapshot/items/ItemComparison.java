@@ -6,11 +6,11 @@ import java.util.List;
 /**
  * The differences between an earlier and a later state of a stored item.
  *
- * @param fields the changed fields, from the earlier to the later state for {@code forward}, and
- *     the reverse for {@code backward}
+ * @param fieldChanges the changed fields, from the earlier to the later state for {@code forward},
+ *     and the reverse for {@code backward}
  * @param isRecreated whether the item was deleted and recreated under the same name
  */
-public record ItemComparison(List<FieldChange> fields, boolean isRecreated) {
+public record ItemComparison(List<FieldChange> fieldChanges, boolean isRecreated) {
   /**
    * Compares an item with a later state of it. Each field change leads from the earlier state to
    * the later one.
@@ -29,18 +29,18 @@ public record ItemComparison(List<FieldChange> fields, boolean isRecreated) {
 
   private static ItemComparison of(ItemPart earlier, ItemPart later, ItemPart from, ItemPart to) {
     RecordType type = later.type();
-    List<FieldChange> fields =
+    List<FieldChange> fieldChanges =
         new ArrayList<>(type.fieldRules().changesBetween(from.fields(), to.fields()));
-    if (type.form() == RecordType.Form.IDENTITIES && Identity.hasOtherAliasIds(from, to)) {
-      fields.add(FieldChange.of(Identity.ALIAS_IDS, false));
+    if (type.form() == RecordType.Form.IDENTITIES && Identity.hasRecreatedAliases(from, to)) {
+      fieldChanges.add(FieldChange.of(Identity.ALIAS_IDS_FIELD, false));
     }
     if (type.form() == RecordType.Form.OIDC_KEY
-        && RecreationRule.lostOidcKeysEarly(earlier, later)) {
-      fields.add(FieldChange.of("keys", true));
+        && RecreationRule.lostSigningKeysEarly(earlier, later)) {
+      fieldChanges.add(FieldChange.of("keys", true));
     }
-    boolean isCreatedAgain =
-        !earlier.id().equals(later.id()) || type.recreation().happened(earlier, later);
-    return new ItemComparison(List.copyOf(fields), isCreatedAgain);
+    boolean isRecreated =
+        !earlier.id().equals(later.id()) || type.recreationRule().wasRecreated(earlier, later);
+    return new ItemComparison(List.copyOf(fieldChanges), isRecreated);
   }
 
   /**
@@ -53,16 +53,16 @@ public record ItemComparison(List<FieldChange> fields, boolean isRecreated) {
   }
 
   public boolean isSame() {
-    return fields.isEmpty() && !isRecreated;
+    return fieldChanges.isEmpty() && !isRecreated;
   }
 
   /** Returns the names of the credentials that differ. */
-  public List<String> credentials() {
-    return fields.stream().filter(FieldChange::credential).map(FieldChange::name).toList();
+  public List<String> changedCredentialNames() {
+    return fieldChanges.stream().filter(FieldChange::credential).map(FieldChange::name).toList();
   }
 
   /** Returns the changes of the fields that aren't credentials. */
   public List<FieldChange> nonCredentialChanges() {
-    return fields.stream().filter(field -> !field.credential()).toList();
+    return fieldChanges.stream().filter(field -> !field.credential()).toList();
   }
 }

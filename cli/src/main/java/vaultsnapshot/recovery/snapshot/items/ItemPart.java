@@ -14,7 +14,7 @@ import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
-import vaultsnapshot.recovery.snapshot.kv.KvVersions;
+import vaultsnapshot.recovery.snapshot.kv.KvVersionReader;
 
 /**
  * The part of an item, such as a secret or a role, that one storage record holds. An item can span
@@ -25,7 +25,7 @@ public final class ItemPart {
    * The name of the pseudo-field that stands for content which must not be displayed. Its value is
    * a hash of that content.
    */
-  public static final String DATA = "data";
+  public static final String CONTENT_HASH_FIELD = "data";
 
   private final ParsedStorageKey parsedKey;
   private final RecordType type;
@@ -106,7 +106,10 @@ public final class ItemPart {
    */
   public boolean isExpiredAt(Instant snapshotTime) {
     // Allow one more second, because a snapshot's time is rounded to seconds.
-    return type.expiry().of(fields).filter(snapshotTime.plusSeconds(1)::isAfter).isPresent();
+    return type.expiryRule()
+        .expiryTimeOf(fields)
+        .filter(snapshotTime.plusSeconds(1)::isAfter)
+        .isPresent();
   }
 
   /** Returns when the newest version of a KV secret was written or deleted. */
@@ -141,7 +144,8 @@ public final class ItemPart {
 
   private String versionKey(String salt, long version) {
     KvMount mount = new KvMount(parsedKey.mountPath(), kvStoragePrefix(), true);
-    return KvVersions.key(mount, salt, path.substring(parsedKey.mountPath().length()), version);
+    return KvVersionReader.dataStorageKey(
+        mount, salt, path.substring(parsedKey.mountPath().length()), version);
   }
 
   /**
@@ -155,8 +159,9 @@ public final class ItemPart {
           .toList();
     }
     return type
-        .extraRecord()
-        .map(name -> parsedKey.mountStoragePrefix() + type.fill(name, parsedKey.relativeKey()))
+        .extraKeyTemplate()
+        .map(name ->
+            parsedKey.mountStoragePrefix() + type.expandTemplate(name, parsedKey.relativeKey()))
         .stream()
         .toList();
   }
@@ -180,8 +185,8 @@ public final class ItemPart {
    */
   public String nameKey() {
     if (type.form() == Form.MFA_METHOD || type.form() == Form.MFA_ENFORCEMENT) {
-      String own = Json.text(fields, "name").orElse("");
-      return own.isEmpty() ? id : parsedKey.mountStoragePrefix() + type.form() + " " + own;
+      String mfaName = Json.text(fields, "name").orElse("");
+      return mfaName.isEmpty() ? id : parsedKey.mountStoragePrefix() + type.form() + " " + mfaName;
     }
     String name = path.substring(parsedKey.mountPath().length());
     return parsedKey.mountStoragePrefix()
@@ -223,7 +228,7 @@ public final class ItemPart {
     return Json.wholeNumber(fields, "secret_id_num_uses").orElse(0L) == 0
         && (Json.wholeNumber(fields, "secret_id_ttl").orElse(0L) == 0
             || Json.text(fields, "expiration_time")
-                .map(end -> Instant.parse(end).isAfter(time))
+                .map(expiryTime -> Instant.parse(expiryTime).isAfter(time))
                 .orElse(true));
   }
 

@@ -32,16 +32,16 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
  */
 public final class ItemTable {
   /** The category of routine records that hold the server's internal state. */
-  public static final String BOOKKEEPING = "bookkeeping";
+  public static final String BOOKKEEPING_CATEGORY = "bookkeeping";
 
   /** The pseudo mount type for records that are outside all mounts. */
-  static final String NO_MOUNT = "";
+  static final String NO_MOUNT_KIND = "";
 
   /**
    * The pseudo mount type for {@code sys/} in Vault. It has its own rows, because Vault has one
    * more built-in policy than OpenBao.
    */
-  static final String VAULT_SYSTEM = "system of Vault";
+  static final String VAULT_SYSTEM_KIND = "system of Vault";
 
   public static final RecordType UNKNOWN = row(Form.UNKNOWN, ".*", "$0");
   static final RecordType LOCKED = row(Form.LOCKED, ".*", "/");
@@ -55,17 +55,17 @@ public final class ItemTable {
       row(Form.IDENTITIES, "packer/((group|local-aliases)/)?buckets/.+", "")
           .showing("name policies disabled type members parent_groups aliases")
           .withCredentials("mfa_secrets")
-          .ignoring(Identity.ALIAS_IDS);
+          .ignoring(Identity.ALIAS_IDS_FIELD);
 
   /**
    * The auth method types whose alias names identify people or services, and may be displayed.
    * AppRole isn't among them, because its alias name is the role ID, a credential.
    */
-  static final Set<String> SHOWN_ALIASES =
+  static final Set<String> AUTH_TYPES_WITH_SAFE_ALIASES =
       Set.of("userpass", "ldap", "jwt", "oidc", "cert", "kubernetes", "github", "okta", "radius");
 
   /** Write-ahead log (WAL) entries, which any mount except KV v1 can have. */
-  private static final RecordType WAL_ENTRIES = routine("wal/[0-9a-f-]{36}", BOOKKEEPING);
+  private static final RecordType WAL_ROW = routine("wal/[0-9a-f-]{36}", BOOKKEEPING_CATEGORY);
 
   /** The rows for each mount type. The first matching row wins. */
   private static final Map<String, List<RecordType>> ROWS = allRows();
@@ -75,20 +75,21 @@ public final class ItemTable {
   private static Map<String, List<RecordType>> allRows() {
     Map<String, List<RecordType>> rows = new HashMap<>(EngineRows.all());
     rows.putAll(AuthMethodRows.all());
-    rows.put(NO_MOUNT, core());
-    rows.put("system", system());
+    rows.put(NO_MOUNT_KIND, coreRows());
+    rows.put("system", systemRows());
     rows.put(
-        VAULT_SYSTEM,
+        VAULT_SYSTEM_KIND,
         Stream.concat(
-                Stream.of(routine("policy/" + Upgrades.VAULT_POLICY, BOOKKEEPING)),
-                system().stream())
+                Stream.of(
+                    routine("policy/" + UpgradeRules.VAULT_ONLY_POLICY_NAME, BOOKKEEPING_CATEGORY)),
+                systemRows().stream())
             .toList());
-    rows.put("identity", identity());
+    rows.put("identity", identityRows());
     rows.put("cubbyhole", List.of(routine(".*", "cubbyholes")));
     return Map.copyOf(rows);
   }
 
-  private static List<RecordType> core() {
+  private static List<RecordType> coreRows() {
     return List.of(
         row(Form.MOUNTS, "core/(local-)?(mounts|auth)(/.*)?", "").showing("path tainted"),
         row(Form.AUDIT_DEVICES, "core/(local-)?audit(/.*)?", "/sys/audit/")
@@ -97,7 +98,7 @@ public final class ItemTable {
         row(Form.NAMESPACE, "core/namespaces/.+", "/sys/namespaces/")
             .showing("tainted locked manually_sealed")
             .withCredentials("unlock_key"),
-        row(Form.AUTOPILOT, Autopilot.RECORD, "/sys/" + Autopilot.NAME)
+        row(Form.AUTOPILOT, Autopilot.STORAGE_KEY, "/sys/" + Autopilot.API_PATH)
             .showing("cleanup_dead_servers min_quorum max_trailing_logs last_contact_threshold")
             .showing("dead_server_last_contact_threshold server_stabilization_time")
             .withDefaults(Autopilot.defaults()),
@@ -106,8 +107,10 @@ public final class ItemTable {
         routine("pki-certificate-counts/.*", "counters"),
         // The keyring counts as routine, because the server rewrites it every few minutes to update
         // a counter.
-        routine("core/(lock|initialize-lock|(canary-)?keyring|(leader|upgrade)/.*)", BOOKKEEPING),
-        routine("core/raft/(tls|autopilot/state)|audit/[^/]+/salt", BOOKKEEPING),
+        routine(
+            "core/(lock|initialize-lock|(canary-)?keyring|(leader|upgrade)/.*)",
+            BOOKKEEPING_CATEGORY),
+        routine("core/raft/(tls|autopilot/state)|audit/[^/]+/salt", BOOKKEEPING_CATEGORY),
         row(
             Form.SEAL,
             "core/(hsm/.*|(seal|recovery)-config|recovery-key|shamir-kek|master|root-key)",
@@ -115,7 +118,7 @@ public final class ItemTable {
         row(Form.CORE, "core/.*", "$0"));
   }
 
-  private static List<RecordType> system() {
+  private static List<RecordType> systemRows() {
     return List.of(
         jsonWithTokenSettings("token/roles/(.+)", "/auth/token/roles/$1")
             .showing("allowed_policies disallowed_policies orphan renewable")
@@ -124,12 +127,14 @@ public final class ItemTable {
         routine("token/.*", "tokens"),
         routine("expire/.*", "leases"),
         routine("(counters|billing)/.*", "counters"),
-        routine("policy/(" + String.join("|", Upgrades.SERVER_MANAGED_POLICIES) + ")", BOOKKEEPING),
+        routine(
+            "policy/(" + String.join("|", UpgradeRules.SERVER_MANAGED_POLICIES) + ")",
+            BOOKKEEPING_CATEGORY),
         json("policy/(.+)", "policies/acl/$1")
-            .withDocument("Raw")
+            .withPolicyTextField("Raw")
             .ignoring("Version DataVersion Modified Templated")
-            .withExpiry(Expiry.fromField("Expiration")),
-        json("password_policy/(.+)", "policies/password/$1").withDocument("policy"),
+            .withExpiry(ExpiryRule.fromField("Expiration")),
+        json("password_policy/(.+)", "policies/password/$1").withPolicyTextField("policy"),
         json(Namespace.WORKFLOWS_PREFIX + "(.+)", "workflows/manage/$1")
             .showing("allow_unauthenticated cas_required")
             .ignoring("version"),
@@ -146,7 +151,7 @@ public final class ItemTable {
                         "sys/health",
                         "sys/seal-status",
                         "sys/unseal"))),
-        routine("quotas/default_rate_limit_exempt_paths_toggle", BOOKKEEPING),
+        routine("quotas/default_rate_limit_exempt_paths_toggle", BOOKKEEPING_CATEGORY),
         routine(Quotas.PAUSE_QUOTA_PREFIX + ".*", "rate limit quotas"),
         json("quotas/[^/]+/.+", "$0")
             .showing("rate mount_path namespace_path role")
@@ -177,19 +182,19 @@ public final class ItemTable {
             .showing("identity_group_ids identity_entity_ids"));
   }
 
-  private static List<RecordType> identity() {
+  private static List<RecordType> identityRows() {
     return List.of(
         IDENTITIES,
         // Public keys aren't items of their own. Each belongs to the named OIDC key whose key ring
         // lists its ID.
-        routine("oidc_tokens/public_keys/.*", BOOKKEEPING),
-        routine("casesensitivity", BOOKKEEPING),
+        routine("oidc_tokens/public_keys/.*", BOOKKEEPING_CATEGORY),
+        routine("casesensitivity", BOOKKEEPING_CATEGORY),
         settings("oidc_tokens/config/?", "oidc/config"),
         row(Form.OIDC_KEY, "oidc_tokens/named_keys/(.+)", "oidc/key/$1")
             .showing("signing_algorithm")
             .showingDurations("rotation_period verification_ttl")
             .withRotatedCredentials("key_ring signing_key next_signing_key next_rotation")
-            .withRecreationRule(RecreationRule::ofOidcKey),
+            .withRecreationRule(RecreationRule::isOidcKeyRecreated),
         json("oidc_tokens/roles/(.+)", "oidc/role/$1")
             .showing("key")
             .showingDurations("token_ttl")
@@ -209,15 +214,15 @@ public final class ItemTable {
    *
    * @param mount the kind of the record's mount, such as {@code KV v2}, {@code pki} or {@code
    *     auth/ldap}
-   * @param name the record's storage key, relative to the mount's storage prefix
+   * @param relativeKey the record's storage key, relative to the mount's storage prefix
    */
-  public static RecordType find(String mount, String name) {
+  public static RecordType findRow(String mount, String relativeKey) {
     for (RecordType row : ROWS.getOrDefault(mount, List.of())) {
-      if (row.matches(name)) {
+      if (row.matches(relativeKey)) {
         return row;
       }
     }
-    return WAL_ENTRIES.matches(name) ? WAL_ENTRIES : UNKNOWN;
+    return WAL_ROW.matches(relativeKey) ? WAL_ROW : UNKNOWN;
   }
 
   /**
@@ -243,13 +248,18 @@ public final class ItemTable {
    * Converts a storage key or prefix to its API path. Both are relative to the mount. If the key
    * isn't that of a plain JSON item or a configuration, it is returned unchanged.
    */
-  public static String apiPathOf(Mount mount, String name) {
-    String member = name.endsWith("/") ? "x" : "";
-    ParsedStorageKey record =
-        new ParsedStorageKey(find(kindOf(mount), name + member), "", "", "", name + member);
-    String path = record.itemName();
-    return record.type().form() == Form.JSON || record.type().form() == Form.SETTINGS
-        ? path.substring(0, path.length() - member.length())
-        : name;
+  public static String apiPathOf(Mount mount, String relativeKey) {
+    String placeholderName = relativeKey.endsWith("/") ? "x" : "";
+    ParsedStorageKey parsedKey =
+        new ParsedStorageKey(
+            findRow(kindOf(mount), relativeKey + placeholderName),
+            "",
+            "",
+            "",
+            relativeKey + placeholderName);
+    String path = parsedKey.itemName();
+    return parsedKey.type().form() == Form.JSON || parsedKey.type().form() == Form.SETTINGS
+        ? path.substring(0, path.length() - placeholderName.length())
+        : relativeKey;
   }
 }

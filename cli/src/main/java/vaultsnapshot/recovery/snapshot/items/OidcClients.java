@@ -32,13 +32,15 @@ public final class OidcClients {
    */
   public static void attachToKeys(OpenSnapshot snapshot, Collection<ItemPart> parts)
       throws IOException {
-    Map<String, OidcClients> byEngine = new HashMap<>();
+    Map<String, OidcClients> clientsByMountPrefix = new HashMap<>();
     for (ItemPart part : parts) {
       if (part.type().form() == RecordType.Form.OIDC_KEY) {
         String prefix = part.parsedKey().mountStoragePrefix();
         part.oidcClients =
-            byEngine.containsKey(prefix) ? byEngine.get(prefix) : read(snapshot, prefix);
-        byEngine.put(prefix, part.oidcClients);
+            clientsByMountPrefix.containsKey(prefix)
+                ? clientsByMountPrefix.get(prefix)
+                : read(snapshot, prefix);
+        clientsByMountPrefix.put(prefix, part.oidcClients);
       }
     }
   }
@@ -61,9 +63,10 @@ public final class OidcClients {
    * Returns whether roles or clients used the OIDC key with this name, and none of their client IDs
    * exists in the later snapshot.
    */
-  boolean areAllGone(String key, OidcClients later) {
-    Set<String> users = clientIdsByKey.getOrDefault(key, Set.of());
-    return !users.isEmpty()
-        && later.clientIdsByKey.values().stream().allMatch(ids -> Collections.disjoint(users, ids));
+  boolean haveAllClientsDisappeared(String key, OidcClients laterClients) {
+    Set<String> clientIds = clientIdsByKey.getOrDefault(key, Set.of());
+    return !clientIds.isEmpty()
+        && laterClients.clientIdsByKey.values().stream()
+            .allMatch(ids -> Collections.disjoint(clientIds, ids));
   }
 }

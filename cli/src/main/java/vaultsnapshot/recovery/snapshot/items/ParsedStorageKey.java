@@ -49,7 +49,7 @@ public record ParsedStorageKey(
    * slash, it is relative to the namespace.
    */
   public String itemName() {
-    return type.fill(
+    return type.expandTemplate(
         type.pathTemplate().startsWith("/")
             ? type.pathTemplate().substring(1)
             : type.pathTemplate(),
@@ -98,12 +98,12 @@ public record ParsedStorageKey(
     return type.form() == RecordType.Form.COMPANION && relativeKey.startsWith("archive/");
   }
 
-  public boolean isOfAuthMethod() {
+  public boolean belongsToAuthMethod() {
     return mountStoragePrefix.matches("(namespaces/[^/]+/)?auth/.+");
   }
 
   /** Returns whether the record is a CRL of an auth method. */
   public boolean isRevocationList() {
-    return isOfAuthMethod() && relativeKey.startsWith("crls/");
+    return belongsToAuthMethod() && relativeKey.startsWith("crls/");
   }
 }

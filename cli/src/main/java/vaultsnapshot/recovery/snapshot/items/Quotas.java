@@ -17,26 +17,26 @@ public final class Quotas {
    * Returns the path that a stored quota applies to, as the API returns it in the field {@code
    * path}.
    */
-  public static String pathOf(JsonObject stored) {
-    return mountPathOf(stored) + suffixOf(stored);
+  public static String limitedPathOf(JsonObject quota) {
+    return mountPathOf(quota) + pathSuffixOf(quota);
   }
 
   /**
    * Returns the namespace path followed by the mount path that a stored quota applies to. Either
    * part can be empty. For a global quota, the result is an empty string.
    */
-  public static String mountPathOf(JsonObject stored) {
-    return Json.text(stored, "namespace_path").filter(path -> !path.equals("root")).orElse("")
-        + Json.text(stored, "mount_path").orElse("");
+  public static String mountPathOf(JsonObject quota) {
+    return Json.text(quota, "namespace_path").filter(path -> !path.equals("root")).orElse("")
+        + Json.text(quota, "mount_path").orElse("");
   }
 
   /** Returns whether a quota limits a mount, and not the cluster or a namespace. */
-  public static boolean limitsMount(JsonObject stored) {
-    return !Json.text(stored, "mount_path").orElse("").isEmpty();
+  public static boolean limitsMount(JsonObject quota) {
+    return !Json.text(quota, "mount_path").orElse("").isEmpty();
   }
 
   /** Returns the path inside the mount that a quota limits, or an empty string. */
-  public static String suffixOf(JsonObject stored) {
-    return Json.text(stored, "path_suffix").orElse("");
+  public static String pathSuffixOf(JsonObject quota) {
+    return Json.text(quota, "path_suffix").orElse("");
   }
 }

@@ -41,8 +41,8 @@ public final class RecordReader {
     List<ItemPart> parts;
     try {
       parts = new RecordReader(parsedKey, content).parts(takenAt);
-    } catch (IOException | RuntimeException otherForm) {
-      parts = List.of(new RecordReader(parsedKey.asUnknown(), content).unknown());
+    } catch (IOException | RuntimeException unknownFormat) {
+      parts = List.of(new RecordReader(parsedKey.asUnknown(), content).unknownPart());
     }
     for (ItemPart part : parts) {
       part.takenAt = takenAt;
@@ -52,35 +52,40 @@ public final class RecordReader {
 
   private List<ItemPart> parts(Instant takenAt) throws IOException {
     return switch (parsedKey.type().form()) {
-      case AUTOPILOT -> List.of(part(Autopilot.settings(json())));
+      case AUTOPILOT -> List.of(part(Autopilot.toApiSettings(json())));
       case JSON, SETTINGS, OIDC_KEY, APP_ROLE, SECRET_ID, SECRET_ID_ACCESSOR ->
           List.of(part(json()));
-      case OPAQUE -> List.of(part(hash()));
-      case COMPANION -> List.of(part(parsedKey.isTransitArchive() ? hashOfSetFields() : hash()));
-      case NAMED_JSON -> List.of(namedPart(Json.text(json(), "name").orElse(""), json()));
-      case MFA_METHOD -> List.of(part(mfaMethod()));
-      case MFA_ENFORCEMENT -> List.of(mfaEnforcement());
+      case OPAQUE -> List.of(part(contentHashFields()));
+      case COMPANION ->
+          List.of(
+              part(parsedKey.isTransitArchive() ? hashIgnoringUnsetFields() : contentHashFields()));
+      case NAMED_JSON ->
+          List.of(partWithNameReplacingId(Json.text(json(), "name").orElse(""), json()));
+      case MFA_METHOD -> List.of(part(mfaMethodFields()));
+      case MFA_ENFORCEMENT -> List.of(mfaEnforcementPart());
       case ROLE_ID -> {
         String role = Json.text(json(), "name").orElse("").toLowerCase(Locale.ROOT);
-        yield List.of(partWithNameAppended(role, hash()));
+        yield List.of(partWithNameAppended(role, contentHashFields()));
       }
-      case KV_SETTINGS -> List.of(kvSettings());
-      case KV_METADATA -> List.of(kvSecret(takenAt));
+      case KV_SETTINGS -> List.of(kvSettingsPart());
+      case KV_METADATA -> List.of(kvSecretPart(takenAt));
       case IDENTITIES ->
           IdentityBucket.read(parsedKey.storageKey(), content).identities().stream()
               .map(identity -> identity.toPart(parsedKey))
               .toList();
-      case MOUNTS -> mounts();
+      case MOUNTS -> mountAndTuningParts();
       case AUDIT_DEVICES ->
-          entries().stream()
-              .map(entry -> partWithNameAppended(pathWithoutSlash(entry), entry))
+          tableEntries().stream()
+              .map(entry -> partWithNameAppended(pathWithoutTrailingSlash(entry), entry))
               .toList();
       case NAMESPACE -> {
-        String path = parsedKey.path() + pathWithoutSlash(json()).replaceFirst("(?s).*/", "");
+        String path =
+            parsedKey.path() + pathWithoutTrailingSlash(json()).replaceFirst("(?s).*/", "");
         yield List.of(
             new ItemPart(parsedKey, parsedKey.type(), parsedKey.storageKey(), path, json()));
       }
-      case KV_VERSION, TUNING, ENGINE_KEY, SEAL, CORE, LOCKED, NOISE, UNKNOWN -> List.of(unknown());
+      case KV_VERSION, TUNING, ENGINE_KEY, SEAL, CORE, LOCKED, NOISE, UNKNOWN ->
+          List.of(unknownPart());
     };
   }
 
@@ -97,28 +102,32 @@ public final class RecordReader {
     return new ItemPart(parsedKey, parsedKey.type(), id, parsedKey.path() + name, fields);
   }
 
-  private ItemPart namedPart(String name, JsonObject fields) {
+  private ItemPart partWithNameReplacingId(String name, JsonObject fields) {
     String path = parsedKey.path();
-    String named = name.isEmpty() ? path : path.substring(0, path.lastIndexOf('/') + 1) + name;
-    return new ItemPart(parsedKey, parsedKey.type(), parsedKey.storageKey(), named, fields);
+    String namedPath = name.isEmpty() ? path : path.substring(0, path.lastIndexOf('/') + 1) + name;
+    return new ItemPart(parsedKey, parsedKey.type(), parsedKey.storageKey(), namedPath, fields);
   }
 
-  private ItemPart unknown() {
+  private ItemPart unknownPart() {
     return new ItemPart(
-        parsedKey, parsedKey.type(), "record " + parsedKey.storageKey(), parsedKey.path(), hash());
+        parsedKey,
+        parsedKey.type(),
+        "record " + parsedKey.storageKey(),
+        parsedKey.path(),
+        contentHashFields());
   }
 
   /**
    * Returns the part for a KV v2 engine's configuration. Its ID is its storage key and not its
    * path, because a secret named "config" has the same path.
    */
-  private ItemPart kvSettings() {
+  private ItemPart kvSettingsPart() {
     JsonObject settings = KvMetadata.engineSettings(ProtobufMessage.parse(content));
     return new ItemPart(
         parsedKey, parsedKey.type(), parsedKey.storageKey(), parsedKey.path(), settings);
   }
 
-  private ItemPart kvSecret(Instant takenAt) {
+  private ItemPart kvSecretPart(Instant takenAt) {
     KvMetadata secret = new KvMetadata(content);
     JsonObject fields =
         Json.of(
@@ -135,23 +144,23 @@ public final class RecordReader {
     return part;
   }
 
-  private List<ItemPart> mounts() throws IOException {
+  private List<ItemPart> mountAndTuningParts() throws IOException {
     List<ItemPart> parts = new ArrayList<>();
-    for (JsonObject entry : entries()) {
+    for (JsonObject entry : tableEntries()) {
       Mount mount = new Mount(parsedKey.relativeKey().replaceFirst("^(core/[^/]+).*", "$1"), entry);
       String path = parsedKey.namespace() + mount.path();
       String prefix = parsedKey.mountStoragePrefix() + mount.storagePrefix();
-      JsonObject place = Json.of("path", path, "tainted", mount.isTainted());
-      ItemPart part = new ItemPart(parsedKey, parsedKey.type(), prefix, path, place);
+      JsonObject mountFields = Json.of("path", path, "tainted", mount.isTainted());
+      ItemPart part = new ItemPart(parsedKey, parsedKey.type(), prefix, path, mountFields);
       part.isCreatedByServer = mount.existsInEveryNamespace();
-      String tune = (mount.isAuthMethod() ? "sys/" : "sys/mounts/") + mount.path() + "tune";
+      String tunePath = (mount.isAuthMethod() ? "sys/" : "sys/mounts/") + mount.path() + "tune";
       ItemPart tuning =
           new ItemPart(
               parsedKey,
               ItemTable.TUNING,
               "tuning " + prefix,
-              parsedKey.namespace() + tune,
-              Upgrades.withLocationHeader(entry));
+              parsedKey.namespace() + tunePath,
+              UpgradeRules.withLocationHeader(entry));
       tuning.tunedMountPath = Optional.of(path);
       parts.addAll(List.of(part, tuning));
     }
@@ -162,12 +171,12 @@ public final class RecordReader {
    * Returns the mounts or audit devices in this record. Vault stores a whole table in one record,
    * while OpenBao can store each entry in a record of its own.
    */
-  private List<JsonObject> entries() throws IOException {
+  private List<JsonObject> tableEntries() throws IOException {
     JsonObject table = json();
     return table.has("entries") ? Json.objects(table, "entries") : List.of(table);
   }
 
-  private static String pathWithoutSlash(JsonObject entry) {
+  private static String pathWithoutTrailingSlash(JsonObject entry) {
     return Json.text(entry, "path").orElse("").replaceFirst("/$", "");
   }
 
@@ -175,21 +184,21 @@ public final class RecordReader {
     return StoredJson.parse(parsedKey.storageKey(), content);
   }
 
-  private JsonObject mfaMethod() {
+  private JsonObject mfaMethodFields() {
     ProtobufMessage method = ProtobufMessage.parse(content);
     return Json.of(
         "name",
         method.text(MfaConfigField.NAME),
-        ItemPart.DATA,
-        Sha256.hex(method.without(MfaConfigField.NAME).toBytes()));
+        ItemPart.CONTENT_HASH_FIELD,
+        Sha256.hex(method.withoutFields(MfaConfigField.NAME).toBytes()));
   }
 
-  private ItemPart mfaEnforcement() {
+  private ItemPart mfaEnforcementPart() {
     ProtobufMessage enforcement = ProtobufMessage.parse(content);
     // Hash the remaining fields, except the ID, so that a change to them is detected but not
     // displayed.
     ProtobufMessage otherFields =
-        enforcement.without(
+        enforcement.withoutFields(
             MfaEnforcementField.NAME,
             MfaEnforcementField.MFA_METHOD_IDS,
             MfaEnforcementField.AUTH_METHOD_ACCESSORS,
@@ -197,7 +206,7 @@ public final class RecordReader {
             MfaEnforcementField.IDENTITY_GROUP_IDS,
             MfaEnforcementField.IDENTITY_ENTITY_IDS,
             MfaEnforcementField.ID);
-    return namedPart(
+    return partWithNameReplacingId(
         enforcement.text(MfaEnforcementField.NAME),
         Json.of(
             "name",
@@ -212,16 +221,16 @@ public final class RecordReader {
             enforcement.texts(MfaEnforcementField.IDENTITY_GROUP_IDS),
             "identity_entity_ids",
             enforcement.texts(MfaEnforcementField.IDENTITY_ENTITY_IDS),
-            ItemPart.DATA,
+            ItemPart.CONTENT_HASH_FIELD,
             Sha256.hex(otherFields.toBytes())));
   }
 
-  private JsonObject hash() {
-    return Json.of(ItemPart.DATA, Sha256.hex(content));
+  private JsonObject contentHashFields() {
+    return Json.of(ItemPart.CONTENT_HASH_FIELD, Sha256.hex(content));
   }
 
-  private JsonObject hashOfSetFields() throws IOException {
-    String fields = Upgrades.withoutUnsetFields(json()).toString();
-    return Json.of(ItemPart.DATA, Sha256.hex(fields.getBytes(UTF_8)));
+  private JsonObject hashIgnoringUnsetFields() throws IOException {
+    String fields = UpgradeRules.withoutUnsetFields(json()).toString();
+    return Json.of(ItemPart.CONTENT_HASH_FIELD, Sha256.hex(fields.getBytes(UTF_8)));
   }
 }

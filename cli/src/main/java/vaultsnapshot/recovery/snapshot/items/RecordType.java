@@ -25,9 +25,9 @@ public final class RecordType {
   private final String pathTemplate;
 
   private final FieldRules fieldRules = new FieldRules();
-  private RecreationRule recreation = RecreationRule.UNKNOWN;
-  private Optional<String> extraRecord = Optional.empty();
-  private Expiry expiry = Expiry.NEVER;
+  private RecreationRule recreationRule = RecreationRule.UNDETECTABLE;
+  private Optional<String> extraKeyTemplate = Optional.empty();
+  private ExpiryRule expiryRule = ExpiryRule.NEVER;
   private boolean holdsKeyMaterial;
   private boolean isRotatedPassword;
   private boolean recoveredOnlyByExactPath;
@@ -166,34 +166,34 @@ public final class RecordType {
     }
   }
 
-  private RecordType(Form form, String names, String pathTemplate) {
+  private RecordType(Form form, String keyRegex, String pathTemplate) {
     this.form = form;
-    this.keyPattern = Pattern.compile(names, Pattern.DOTALL);
+    this.keyPattern = Pattern.compile(keyRegex, Pattern.DOTALL);
     this.pathTemplate = pathTemplate;
   }
 
-  static RecordType row(Form form, String names, String path) {
-    return new RecordType(form, names, path);
+  static RecordType row(Form form, String keyRegex, String pathTemplate) {
+    return new RecordType(form, keyRegex, pathTemplate);
   }
 
-  static RecordType json(String names, String path) {
-    return row(Form.JSON, names, path);
+  static RecordType json(String keyRegex, String pathTemplate) {
+    return row(Form.JSON, keyRegex, pathTemplate);
   }
 
-  static RecordType settings(String names, String path) {
-    return row(Form.SETTINGS, names, path);
+  static RecordType settings(String keyRegex, String pathTemplate) {
+    return row(Form.SETTINGS, keyRegex, pathTemplate);
   }
 
-  static RecordType routine(String names, String kind) {
-    return row(Form.NOISE, names, kind);
+  static RecordType routine(String keyRegex, String category) {
+    return row(Form.NOISE, keyRegex, category);
   }
 
   /**
    * Returns a row for a password that the server rotates, and stores in a separate record from its
    * role.
    */
-  static RecordType rotatedPassword(String names) {
-    RecordType row = routine(names, "rotated passwords");
+  static RecordType rotatedPassword(String keyRegex) {
+    RecordType row = routine(keyRegex, "rotated passwords");
     row.isRotatedPassword = true;
     return row;
   }
@@ -202,45 +202,46 @@ public final class RecordType {
    * Returns a row for an auth method's user, role or configuration that has the common {@code
    * token_*} settings, which may be displayed.
    */
-  static RecordType jsonWithTokenSettings(String names, String path) {
-    return jsonWithTokenSettings(Form.JSON, names, path);
+  static RecordType jsonWithTokenSettings(String keyRegex, String pathTemplate) {
+    return jsonWithTokenSettings(Form.JSON, keyRegex, pathTemplate);
   }
 
-  static RecordType jsonWithTokenSettings(Form form, String names, String path) {
-    return row(form, names, path)
+  static RecordType jsonWithTokenSettings(Form form, String keyRegex, String pathTemplate) {
+    return row(form, keyRegex, pathTemplate)
         .showing("token_policies policies Policies token_bound_cidrs token_num_uses")
         .showing("token_no_default_policy")
         .showingDurations("token_ttl token_max_ttl token_explicit_max_ttl token_period");
   }
 
-  RecordType showing(String shown) {
-    fieldRules.showValues(shown);
+  RecordType showing(String fieldNames) {
+    fieldRules.showValues(fieldNames);
     return this;
   }
 
-  RecordType withDocument(String field) {
-    fieldRules.withDocument(field);
+  RecordType withPolicyTextField(String field) {
+    fieldRules.markPolicyText(field);
     return this;
   }
 
-  RecordType showingDurations(String shown) {
-    fieldRules.showDurations(shown);
+  RecordType showingDurations(String fieldNames) {
+    fieldRules.showDurations(fieldNames);
     return this;
   }
 
-  RecordType withCredentials(String credentials) {
-    fieldRules.withCredentials(credentials);
+  RecordType withCredentials(String fieldNames) {
+    fieldRules.markCredentials(fieldNames);
     return this;
   }
 
   /**
    * Declares an account in an external system, whose fields are only valid together.
    *
-   * @param password the fields that hold the account's password or private key
-   * @param others the fields that this secret is tied to, such as a username, URL or certificate
+   * @param passwordFields the fields that hold the account's password or private key
+   * @param boundFields the fields that this secret is tied to, such as a username, URL or
+   *     certificate
    */
-  RecordType withAccount(String password, String others) {
-    fieldRules.withAccount(password, others);
+  RecordType withAccount(String passwordFields, String boundFields) {
+    fieldRules.addAccount(passwordFields, boundFields);
     return this;
   }
 
@@ -254,29 +255,29 @@ public final class RecordType {
     return this;
   }
 
-  RecordType withNested(String objects) {
-    fieldRules.markNested(objects);
+  RecordType withServerDefinedObjects(String fieldNames) {
+    fieldRules.markServerDefinedObjects(fieldNames);
     return this;
   }
 
   RecordType withDefaults(JsonObject defaults) {
-    fieldRules.withDefaults(defaults);
+    fieldRules.addDefaults(defaults);
     return this;
   }
 
   /**
    * Marks credentials that the server rotates on its own. A rotation isn't reported as a change.
    */
-  RecordType withRotatedCredentials(String credentials) {
-    return withCredentials(credentials).ignoring(credentials);
+  RecordType withRotatedCredentials(String fieldNames) {
+    return withCredentials(fieldNames).ignoring(fieldNames);
   }
 
   /**
    * Marks fields that the server periodically downloads from the URL in {@code addressField}. They
    * count as unchanged as long as the URL is the same.
    */
-  RecordType withDownloadedFields(String downloaded, String addressField) {
-    fieldRules.markDownloaded(downloaded, addressField);
+  RecordType withDownloadedFields(String fieldNames, String addressField) {
+    fieldRules.markDownloaded(fieldNames, addressField);
     return this;
   }
 
@@ -284,13 +285,13 @@ public final class RecordType {
    * Sets the rule that reads the item's expiry time, after which the server may delete the item on
    * its own.
    */
-  RecordType withExpiry(Expiry rule) {
-    expiry = rule;
+  RecordType withExpiry(ExpiryRule rule) {
+    expiryRule = rule;
     return this;
   }
 
   RecordType withRecreationRule(RecreationRule rule) {
-    recreation = rule;
+    recreationRule = rule;
     return this;
   }
 
@@ -299,11 +300,11 @@ public final class RecordType {
    * recovered with it. The server changes such records on its own, so also give them a {@code
    * routine} row.
    *
-   * @param records the storage key or prefix, relative to the mount, in which {@code $1} stands for
-   *     a group of this row's regex
+   * @param keyTemplate the storage key or prefix, relative to the mount, in which {@code $1} stands
+   *     for a group of this row's regex
    */
-  RecordType withExtraRecord(String records) {
-    extraRecord = Optional.of(records);
+  RecordType withExtraRecord(String keyTemplate) {
+    extraKeyTemplate = Optional.of(keyTemplate);
     return this;
   }
 
@@ -355,14 +356,14 @@ public final class RecordType {
    */
   public boolean canDetectRecreation() {
     return form.isStoredById()
-        || (!recreation.equals(RecreationRule.UNKNOWN) && form != Form.OIDC_KEY);
+        || (!recreationRule.equals(RecreationRule.UNDETECTABLE) && form != Form.OIDC_KEY);
   }
 
   /**
    * Returns whether a mount can have many items of this type, with names that users choose. This is
    * true for roles, and false for a mount's single configuration.
    */
-  public boolean hasManyItems() {
+  public boolean hasUserNamedItems() {
     return keyPattern.pattern().contains(".+");
   }
 
@@ -378,33 +379,33 @@ public final class RecordType {
     return !callsExternalSystemOnRead;
   }
 
-  Expiry expiry() {
-    return expiry;
+  ExpiryRule expiryRule() {
+    return expiryRule;
   }
 
-  RecreationRule recreation() {
-    return recreation;
+  RecreationRule recreationRule() {
+    return recreationRule;
   }
 
-  Optional<String> extraRecord() {
-    return extraRecord;
+  Optional<String> extraKeyTemplate() {
+    return extraKeyTemplate;
   }
 
-  boolean matches(String name) {
-    return keyPattern.matcher(name).matches();
+  boolean matches(String relativeKey) {
+    return keyPattern.matcher(relativeKey).matches();
   }
 
   /**
    * Replaces {@code $1} and similar references in a template with the groups that this row's regex
    * captures from a storage key, which is relative to its mount.
    */
-  String fill(String template, String name) {
-    Matcher match = keyPattern.matcher(name);
+  String expandTemplate(String template, String relativeKey) {
+    Matcher match = keyPattern.matcher(relativeKey);
     if (!match.matches()) {
       throw new IllegalStateException("The row doesn't match its record");
     }
-    StringBuilder filled = new StringBuilder();
-    match.appendReplacement(filled, template);
-    return filled.toString();
+    StringBuilder result = new StringBuilder();
+    match.appendReplacement(result, template);
+    return result.toString();
   }
 }

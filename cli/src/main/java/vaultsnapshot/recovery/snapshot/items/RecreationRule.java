@@ -20,9 +20,9 @@ interface RecreationRule {
    * The rule that never detects a recreation. It is for items that store neither an ID nor a
    * creation time, such as userpass users.
    */
-  RecreationRule UNKNOWN = (_, _) -> false;
+  RecreationRule UNDETECTABLE = (_, _) -> false;
 
-  boolean happened(ItemPart earlier, ItemPart later);
+  boolean wasRecreated(ItemPart earlier, ItemPart later);
 
   /**
    * Returns a rule that detects a recreation by a change in a field that is otherwise immutable.
@@ -39,7 +39,7 @@ interface RecreationRule {
    * version that both states have differs. A rotation only adds versions. If old versions were
    * trimmed, the states may have no version in common, and a recreation can go undetected.
    */
-  static boolean ofTransitKey(ItemPart earlier, ItemPart later) {
+  static boolean isTransitKeyRecreated(ItemPart earlier, ItemPart later) {
     if (Json.wholeNumber(later.fields(), "latest_version").orElse(0L)
         < Json.wholeNumber(earlier.fields(), "latest_version").orElse(0L)) {
       return true;
@@ -52,7 +52,7 @@ interface RecreationRule {
    * newest versions, as after restoring an older snapshot.
    */
   static boolean isTransitKeyRolledBack(ItemPart earlier, ItemPart later) {
-    return ofTransitKey(earlier, later)
+    return isTransitKeyRecreated(earlier, later)
         && compareSharedVersions(earlier, later).equals(Set.of(true));
   }
 
@@ -76,23 +76,25 @@ interface RecreationRule {
    * and clients that used it are gone. The signing keys alone prove nothing, because a forced
    * rotation after a leak also replaces them all, and must not be reverted.
    */
-  static boolean ofOidcKey(ItemPart earlier, ItemPart later) {
+  static boolean isOidcKeyRecreated(ItemPart earlier, ItemPart later) {
     String name = earlier.path().substring(earlier.path().lastIndexOf('/') + 1);
-    return lostOidcKeysEarly(earlier, later)
-        && earlier.oidcClients.areAllGone(name, later.oidcClients);
+    return lostSigningKeysEarly(earlier, later)
+        && earlier.oidcClients.haveAllClientsDisappeared(name, later.oidcClients);
   }
 
   /**
    * Returns whether an OIDC key lost all its signing keys sooner than scheduled rotation allows. A
    * scheduled rotation keeps the old public key in the key ring for the {@code verification_ttl}.
    */
-  static boolean lostOidcKeysEarly(ItemPart earlier, ItemPart later) {
-    Optional<String> rotation = Json.text(earlier.fields(), "next_rotation");
-    if (rotation.isEmpty() || !sharesNoOidcKey(earlier, later)) {
+  static boolean lostSigningKeysEarly(ItemPart earlier, ItemPart later) {
+    Optional<String> nextRotationTime = Json.text(earlier.fields(), "next_rotation");
+    if (nextRotationTime.isEmpty() || !sharesNoSigningKey(earlier, later)) {
       return false;
     }
-    long lifetime = Json.wholeNumber(earlier.fields(), "verification_ttl").orElse(0L);
-    return later.takenAt().isBefore(Instant.parse(rotation.get()).plusNanos(lifetime));
+    long verificationTtlNanos = Json.wholeNumber(earlier.fields(), "verification_ttl").orElse(0L);
+    return later
+        .takenAt()
+        .isBefore(Instant.parse(nextRotationTime.get()).plusNanos(verificationTtlNanos));
   }
 
   /**
@@ -100,8 +102,8 @@ interface RecreationRule {
    * This is false if the earlier state has none, because OpenBao fills the key ring of the OIDC key
    * {@code default} only on first use.
    */
-  private static boolean sharesNoOidcKey(ItemPart earlier, ItemPart later) {
-    List<String> old = earlier.oidcKeyIds();
-    return !old.isEmpty() && Collections.disjoint(old, later.oidcKeyIds());
+  private static boolean sharesNoSigningKey(ItemPart earlier, ItemPart later) {
+    List<String> earlierKeyIds = earlier.oidcKeyIds();
+    return !earlierKeyIds.isEmpty() && Collections.disjoint(earlierKeyIds, later.oidcKeyIds());
   }
 }

@@ -7,21 +7,21 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /** The secrets engines that rotate the passwords of static roles on their own. */
 public enum RotatingEngine {
-  DATABASE("database", StalePasswords.STATIC_ROLES, "static-roles/", 7),
-  LDAP("ldap", StalePasswords.STATIC_ROLES, "static-role/", 7),
-  OPENLDAP("openldap", StalePasswords.STATIC_ROLES, "static-role/", 7),
+  DATABASE("database", StalePasswords.STATIC_ROLE_PREFIX, "static-roles/", 7),
+  LDAP("ldap", StalePasswords.STATIC_ROLE_PREFIX, "static-role/", 7),
+  OPENLDAP("openldap", StalePasswords.STATIC_ROLE_PREFIX, "static-role/", 7),
   AWS("aws", "static-creds/", "static-roles/", 65);
 
   private final String type;
   private final String storagePrefix;
   private final String apiPrefix;
-  private final Duration delay;
+  private final Duration maxRotationDelay;
 
   RotatingEngine(String type, String storagePrefix, String apiPrefix, int delaySeconds) {
     this.type = type;
     this.storagePrefix = storagePrefix;
     this.apiPrefix = apiPrefix;
-    this.delay = Duration.ofSeconds(delaySeconds);
+    this.maxRotationDelay = Duration.ofSeconds(delaySeconds);
   }
 
   public static Optional<RotatingEngine> of(Mount mount) {
@@ -44,8 +44,8 @@ public enum RotatingEngine {
    * Returns how late a rotation can run. The AWS engine looks for due ones once a minute, and the
    * others every 5 s.
    */
-  public Duration delay() {
-    return delay;
+  public Duration maxRotationDelay() {
+    return maxRotationDelay;
   }
 
   /**

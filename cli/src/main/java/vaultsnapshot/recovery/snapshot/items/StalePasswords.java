@@ -23,15 +23,15 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  * next run can tell which rotations are still missing.
  */
 public final class StalePasswords {
-  public static final String STATIC_ROLES = "static-role/";
-  public static final String LIBRARIES = "library/";
-  public static final String CHECK_OUTS = "checkout/";
+  public static final String STATIC_ROLE_PREFIX = "static-role/";
+  public static final String LIBRARY_PREFIX = "library/";
+  public static final String CHECK_OUT_PREFIX = "checkout/";
 
   /**
    * The extra field that marks a stored static role as needing a password rotation. The server
    * ignores the field, and drops it when it next writes the role.
    */
-  public static final String MARK = "vault_snapshot_needs_rotation";
+  public static final String NEEDS_ROTATION_FIELD = "vault_snapshot_needs_rotation";
 
   private StalePasswords() {}
 
@@ -48,57 +48,59 @@ public final class StalePasswords {
    * static role with the mark added, and a check-out without a borrower in place of each LDAP
    * library check-out.
    */
-  public static Map<String, byte[]> markAll(SnapshotMounts snapshot, NamespacedMount mount)
+  public static Map<String, byte[]> markedRecordsOf(SnapshotMounts mounts, NamespacedMount mount)
       throws IOException {
-    String prefix = snapshot.storagePrefixOf(mount);
-    Map<String, byte[]> marked = new HashMap<>();
+    String prefix = mounts.storagePrefixOf(mount);
+    Map<String, byte[]> markedRecords = new HashMap<>();
     if (hasStaticRoles(mount.entry())) {
-      snapshot
+      mounts
           .snapshot()
           .scan(
-              List.of(prefix + STATIC_ROLES),
-              (key, role) -> marked.put(key, markRole(role.read())));
+              List.of(prefix + STATIC_ROLE_PREFIX),
+              (key, role) -> markedRecords.put(key, withRotationMark(role.read())));
     }
     if (hasLibraries(mount.entry())) {
-      snapshot
+      mounts
           .snapshot()
-          .scan(List.of(prefix + CHECK_OUTS), (key, _) -> marked.put(key, heldCheckOut()));
+          .scan(
+              List.of(prefix + CHECK_OUT_PREFIX),
+              (key, _) -> markedRecords.put(key, blockingCheckOut()));
     }
-    return marked;
+    return markedRecords;
   }
 
-  public static byte[] markRole(byte[] stored) {
-    Optional<JsonObject> role = Json.parseObject(new String(stored, UTF_8));
-    role.ifPresent(fields -> fields.addProperty(MARK, true));
-    return role.map(fields -> fields.toString().getBytes(UTF_8)).orElse(stored);
+  public static byte[] withRotationMark(byte[] storedRole) {
+    Optional<JsonObject> role = Json.parseObject(new String(storedRole, UTF_8));
+    role.ifPresent(fields -> fields.addProperty(NEEDS_ROTATION_FIELD, true));
+    return role.map(fields -> fields.toString().getBytes(UTF_8)).orElse(storedRole);
   }
 
-  public static boolean isMarked(StoredItem role) {
-    return role.fields().has(MARK);
+  public static boolean isMarkedForRotation(StoredItem role) {
+    return role.fields().has(NEEDS_ROTATION_FIELD);
   }
 
   /**
    * Returns a check-out record without a borrower, which keeps anyone from checking out a library
    * account until a check-in rotates its password.
    */
-  public static byte[] heldCheckOut() {
+  public static byte[] blockingCheckOut() {
     return Json.of("is_available", false).toString().getBytes(UTF_8);
   }
 
   /**
    * Returns the names of the library accounts that a recovery has blocked with a {@link
-   * #heldCheckOut}, and whose passwords therefore haven't been rotated yet.
+   * #blockingCheckOut}, and whose passwords therefore haven't been rotated yet.
    */
-  public static Set<String> heldAccounts(SnapshotMounts snapshot, NamespacedMount mount)
+  public static Set<String> blockedAccounts(SnapshotMounts mounts, NamespacedMount mount)
       throws IOException {
-    String prefix = snapshot.storagePrefixOf(mount) + CHECK_OUTS;
+    String prefix = mounts.storagePrefixOf(mount) + CHECK_OUT_PREFIX;
     Set<String> accounts = new HashSet<>();
-    snapshot
+    mounts
         .snapshot()
         .scan(
             List.of(prefix),
             (key, checkOut) -> {
-              if (Arrays.equals(checkOut.read(), heldCheckOut())) {
+              if (Arrays.equals(checkOut.read(), blockingCheckOut())) {
                 accounts.add(key.substring(prefix.length()));
               }
             });

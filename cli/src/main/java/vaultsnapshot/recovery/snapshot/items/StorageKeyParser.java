@@ -19,12 +19,12 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  */
 public final class StorageKeyParser {
   /** Namespace paths by storage prefix. */
-  private final Map<String, String> namespaces = new HashMap<>(Map.of("", ""));
+  private final Map<String, String> namespacePathsByPrefix = new HashMap<>(Map.of("", ""));
 
-  private final String systemKind;
+  private final String systemMountKind;
   private final Set<String> readablePrefixes = new HashSet<>();
-  private final Map<String, Owner> byPrefix = new HashMap<>();
-  private final Map<String, Owner> byAccessor = new HashMap<>();
+  private final Map<String, OwningMount> mountsByPrefix = new HashMap<>();
+  private final Map<String, OwningMount> mountsByAccessor = new HashMap<>();
 
   /**
    * The mount that a storage record belongs to.
@@ -33,50 +33,53 @@ public final class StorageKeyParser {
    * @param isSelfContained whether the mount needs neither an external system nor an external
    *     plugin
    */
-  private record Owner(String path, String type, boolean isBuiltIn, boolean isSelfContained) {}
+  private record OwningMount(
+      String path, String kind, boolean isBuiltIn, boolean isSelfContained) {}
 
   public StorageKeyParser(OpenSnapshot snapshot) throws IOException {
-    systemKind = snapshot.namespace("").isOpenBao() ? "system" : ItemTable.VAULT_SYSTEM;
+    systemMountKind = snapshot.namespace("").isOpenBao() ? "system" : ItemTable.VAULT_SYSTEM_KIND;
     Namespace.storagePrefixesByPath(snapshot)
-        .forEach((path, prefix) -> namespaces.put(prefix, path));
-    for (String path : snapshot.readableNamespaces()) {
+        .forEach((path, prefix) -> namespacePathsByPrefix.put(prefix, path));
+    for (String path : snapshot.readableNamespacePaths()) {
       Namespace namespace = snapshot.namespace(path);
       readablePrefixes.add(namespace.storagePrefix());
       for (Mount mount : namespace.mounts()) {
 
-        Owner owner =
-            new Owner(
+        OwningMount owner =
+            new OwningMount(
                 FullPath.of(path, mount.path()).text(),
                 ItemTable.kindOf(mount),
                 mount.existsInEveryNamespace(),
                 mount.isSelfContained());
-        byPrefix.put(namespace.storagePrefixOf(mount), owner);
-        byAccessor.put(Json.text(mount.tableEntry(), "accessor").orElse(""), owner);
+        mountsByPrefix.put(namespace.storagePrefixOf(mount), owner);
+        mountsByAccessor.put(Json.text(mount.tableEntry(), "accessor").orElse(""), owner);
       }
     }
   }
 
   public ParsedStorageKey parse(String key) {
-    String home = key.substring(0, endOfChild(key, 0, "namespaces/"));
-    String mountPrefix = key.substring(0, endOfMount(key, home.length()));
-    String namespace = namespaces.getOrDefault(home, "sys/raw/" + home);
-    boolean readable = readablePrefixes.contains(home);
-    boolean isWorkflow = key.startsWith(Namespace.WORKFLOWS_PREFIX, home.length());
+    String namespacePrefix = key.substring(0, endOfIdSegment(key, 0, "namespaces/"));
+    String mountPrefix = key.substring(0, endOfMount(key, namespacePrefix.length()));
+    String namespace =
+        namespacePathsByPrefix.getOrDefault(namespacePrefix, "sys/raw/" + namespacePrefix);
+    boolean isReadable = readablePrefixes.contains(namespacePrefix);
+    boolean isWorkflow = key.startsWith(Namespace.WORKFLOWS_PREFIX, namespacePrefix.length());
     // Recognize sys/ by the storage key and not by the mount table, so that tokens and leases are
     // identified even in a namespace that can't be decrypted.
-    Owner owner =
-        isWorkflow || key.startsWith("sys/", home.length())
-            ? new Owner(namespace + "sys/", systemKind, true, true)
-            : byPrefix.get(mountPrefix);
-    String prefix = owner == null ? home : mountPrefix;
-    String name = key.substring(prefix.length());
-    RecordType type = ItemTable.find(owner == null ? ItemTable.NO_MOUNT : owner.type(), name);
+    OwningMount owner =
+        isWorkflow || key.startsWith("sys/", namespacePrefix.length())
+            ? new OwningMount(namespace + "sys/", systemMountKind, true, true)
+            : mountsByPrefix.get(mountPrefix);
+    String prefix = owner == null ? namespacePrefix : mountPrefix;
+    String relativeKey = key.substring(prefix.length());
+    RecordType type =
+        ItemTable.findRow(owner == null ? ItemTable.NO_MOUNT_KIND : owner.kind(), relativeKey);
     return new ParsedStorageKey(
-        readable || type.form() == Form.NOISE ? type : ItemTable.LOCKED,
+        isReadable || type.form() == Form.NOISE ? type : ItemTable.LOCKED,
         namespace,
-        owner == null ? "sys/raw/" + home : owner.path(),
-        isWorkflow ? home + "sys/" : prefix,
-        name);
+        owner == null ? "sys/raw/" + namespacePrefix : owner.path(),
+        isWorkflow ? namespacePrefix + "sys/" : prefix,
+        relativeKey);
   }
 
   /**
@@ -87,17 +90,17 @@ public final class StorageKeyParser {
   private static int endOfMount(String key, int start) {
     return key.startsWith("sys/", start)
         ? start + "sys/".length()
-        : Math.max(endOfChild(key, start, "logical/"), endOfChild(key, start, "auth/"));
+        : Math.max(endOfIdSegment(key, start, "logical/"), endOfIdSegment(key, start, "auth/"));
   }
 
   /**
    * If the storage key continues at {@code start} with {@code parent}, an ID and a slash, returns
    * the index after that slash. Otherwise returns {@code start}.
    */
-  private static int endOfChild(String key, int start, String parent) {
-    int id = start + parent.length();
-    int slash = key.startsWith(parent, start) ? key.indexOf('/', id) : -1;
-    return slash > id ? slash + 1 : start;
+  private static int endOfIdSegment(String key, int start, String parent) {
+    int idStart = start + parent.length();
+    int slash = key.startsWith(parent, start) ? key.indexOf('/', idStart) : -1;
+    return slash > idStart ? slash + 1 : start;
   }
 
   /**
@@ -105,10 +108,10 @@ public final class StorageKeyParser {
    * cluster. Vault doesn't check that: it would accept even an old keyring or salt, and then be
    * unable to read its newer data.
    */
-  public boolean isRecoverable(ParsedStorageKey record) {
-    Owner owner = byPrefix.get(record.mountStoragePrefix());
+  public boolean isRecoverable(ParsedStorageKey parsedKey) {
+    OwningMount owner = mountsByPrefix.get(parsedKey.mountStoragePrefix());
     return owner != null
-        && switch (record.type().form()) {
+        && switch (parsedKey.type().form()) {
           case JSON,
               NAMED_JSON,
               SETTINGS,
@@ -125,7 +128,7 @@ public final class StorageKeyParser {
           case UNKNOWN ->
               !owner.isBuiltIn()
                   && !owner.isSelfContained()
-                  && !record.relativeKey().matches("(?s)(.*/)?salt");
+                  && !parsedKey.relativeKey().matches("(?s)(.*/)?salt");
           default -> false;
         };
   }
@@ -140,7 +143,7 @@ public final class StorageKeyParser {
 
   /** Returns whether this storage prefix belongs to a mount that a user enabled. */
   public boolean hasUserMount(String prefix) {
-    Owner owner = byPrefix.get(prefix);
+    OwningMount owner = mountsByPrefix.get(prefix);
     return owner != null && !owner.isBuiltIn();
   }
 
@@ -151,10 +154,11 @@ public final class StorageKeyParser {
    */
   public Optional<String> describeAlias(String alias) {
     int slash = alias.indexOf('/');
-    return Optional.ofNullable(byAccessor.get(alias.substring(0, slash)))
-        .map(method ->
-            ItemTable.SHOWN_ALIASES.contains(method.type().replaceFirst("^auth/", ""))
-                ? method.path() + alias.substring(slash + 1)
-                : method.path());
+    return Optional.ofNullable(mountsByAccessor.get(alias.substring(0, slash)))
+        .map(authMount ->
+            ItemTable.AUTH_TYPES_WITH_SAFE_ALIASES.contains(
+                    authMount.kind().replaceFirst("^auth/", ""))
+                ? authMount.path() + alias.substring(slash + 1)
+                : authMount.path());
   }
 }

@@ -30,14 +30,14 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * The records can contain secrets.
  */
 public final class StoredItem {
-  private final ItemPart first;
+  private final ItemPart firstPart;
   private Optional<ItemPart> mainPart = Optional.empty();
 
   /** The decrypted content of all the item's records, by storage key. */
   private final Map<String, byte[]> records = new TreeMap<>();
 
   /** The comparable fields of the item's secondary records, by storage key. */
-  private final Map<String, JsonObject> companions = new HashMap<>();
+  private final Map<String, JsonObject> companionFieldsByKey = new HashMap<>();
 
   /**
    * The storage keys of the additional records that the item needs to work, such as an OIDC key's
@@ -49,10 +49,10 @@ public final class StoredItem {
    * The secret IDs of an AppRole, each with the storage keys of its own record and of its
    * accessor's record.
    */
-  private final Map<ItemPart, List<String>> secretIds = new LinkedHashMap<>();
+  private final Map<ItemPart, List<String>> storageKeysBySecretId = new LinkedHashMap<>();
 
-  private StoredItem(ItemPart first) {
-    this.first = first;
+  private StoredItem(ItemPart firstPart) {
+    this.firstPart = firstPart;
   }
 
   /**
@@ -61,31 +61,31 @@ public final class StoredItem {
    * @param keyParser the resolver for storage keys. It can come from an older snapshot, so that
    *     mounts that were moved since keep their old paths
    * @param prefixes the storage prefixes to search
-   * @param wanted selects the records to read, given the item's Vault path and the record's parsed
+   * @param filter selects the records to read, given the item's Vault path and the record's parsed
    *     storage key
    */
   public static Map<String, StoredItem> find(
       OpenSnapshot snapshot,
       StorageKeyParser keyParser,
       Collection<String> prefixes,
-      BiPredicate<String, ParsedStorageKey> wanted)
+      BiPredicate<String, ParsedStorageKey> filter)
       throws IOException {
     Map<String, StoredItem> items = new LinkedHashMap<>();
     Instant takenAt = snapshot.takenAt();
     snapshot.scan(
         prefixes,
-        (key, encrypted) -> {
+        (key, lazyContent) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
-          if (mayBeWanted(parsedKey, wanted)) {
-            byte[] content = encrypted.read();
+          if (mayBeWanted(parsedKey, filter)) {
+            byte[] content = lazyContent.read();
             ItemPart part = RecordReader.read(parsedKey, content, takenAt).getFirst();
-            if (wanted.test(part.path(), parsedKey)) {
+            if (filter.test(part.path(), parsedKey)) {
               items.computeIfAbsent(part.id(), _ -> new StoredItem(part)).add(part, content);
             }
           }
         });
     addSecretIds(snapshot, keyParser, items.values());
-    addOwnedRecords(snapshot, items.values());
+    addExtraRecords(snapshot, items.values());
     OidcClients.attachToKeys(
         snapshot, items.values().stream().flatMap(item -> item.mainPart.stream()).toList());
     return items;
@@ -105,26 +105,26 @@ public final class StoredItem {
    */
   public StoredItem withFields(JsonObject fields) {
     byte[] content = fieldRules().unflatten(fields).toString().getBytes(UTF_8);
-    StoredItem copy = of(parsedKey(), content, first.takenAt());
+    StoredItem copy = of(parsedKey(), content, firstPart.takenAt());
     records.forEach(copy.records::putIfAbsent);
-    copy.companions.putAll(companions);
+    copy.companionFieldsByKey.putAll(companionFieldsByKey);
     copy.extraStorageKeys.addAll(extraStorageKeys);
-    copy.secretIds.putAll(secretIds);
+    copy.storageKeysBySecretId.putAll(storageKeysBySecretId);
     return copy;
   }
 
   /** Returns a copy without the secret IDs that are stored at these storage keys. */
   public StoredItem withoutSecretIds(Set<String> keys) {
-    StoredItem copy = new StoredItem(first);
+    StoredItem copy = new StoredItem(firstPart);
     copy.mainPart = mainPart;
     copy.records.putAll(records);
-    copy.companions.putAll(companions);
+    copy.companionFieldsByKey.putAll(companionFieldsByKey);
     copy.extraStorageKeys.addAll(extraStorageKeys);
-    secretIds.forEach((secretId, own) -> {
+    storageKeysBySecretId.forEach((secretId, recordKeys) -> {
       if (keys.contains(secretId.parsedKey().storageKey())) {
-        own.forEach(copy.records::remove);
+        recordKeys.forEach(copy.records::remove);
       } else {
-        copy.secretIds.put(secretId, own);
+        copy.storageKeysBySecretId.put(secretId, recordKeys);
       }
     });
     return copy;
@@ -135,11 +135,11 @@ public final class StoredItem {
    * reveals the item's path, the filter is applied to that path first.
    */
   private static boolean mayBeWanted(
-      ParsedStorageKey parsedKey, BiPredicate<String, ParsedStorageKey> wanted) {
+      ParsedStorageKey parsedKey, BiPredicate<String, ParsedStorageKey> filter) {
     return switch (parsedKey.type().form()) {
       case NAMED_JSON, MFA_ENFORCEMENT, MFA_METHOD, ROLE_ID -> true;
       case NOISE, IDENTITIES, KV_METADATA, KV_SETTINGS, SECRET_ID, SECRET_ID_ACCESSOR -> false;
-      default -> wanted.test(parsedKey.path(), parsedKey);
+      default -> filter.test(parsedKey.path(), parsedKey);
     };
   }
 
@@ -148,11 +148,11 @@ public final class StoredItem {
     if (part.isMain()) {
       mainPart = Optional.of(part);
     } else {
-      companions.put(part.parsedKey().storageKey(), part.fields());
+      companionFieldsByKey.put(part.parsedKey().storageKey(), part.fields());
     }
   }
 
-  private static void addOwnedRecords(OpenSnapshot snapshot, Collection<StoredItem> items)
+  private static void addExtraRecords(OpenSnapshot snapshot, Collection<StoredItem> items)
       throws IOException {
     Map<String, StoredItem> owners = new HashMap<>();
     for (StoredItem item : items) {
@@ -180,29 +180,29 @@ public final class StoredItem {
       throws IOException {
     Map<String, StoredItem> roles = new HashMap<>();
     items.forEach(item -> item.secretIdPrefix().ifPresent(prefix -> roles.put(prefix, item)));
-    Map<String, Map.Entry<StoredItem, List<String>>> byHmac = new HashMap<>();
+    Map<String, Map.Entry<StoredItem, List<String>>> roleAndKeysByHmac = new HashMap<>();
     Set<String> accessorPrefixes = new HashSet<>();
     snapshot.scan(
         roles.keySet(),
-        (key, encrypted) -> {
+        (key, lazyContent) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
           StoredItem role = Objects.requireNonNull(roles.get(parsedKey.secretIdPrefix()));
-          byte[] content = encrypted.read();
+          byte[] content = lazyContent.read();
           List<String> keys = new ArrayList<>(List.of(key));
           role.records.put(key, content);
-          role.secretIds.put(
-              RecordReader.read(parsedKey, content, role.first.takenAt()).getFirst(), keys);
+          role.storageKeysBySecretId.put(
+              RecordReader.read(parsedKey, content, role.firstPart.takenAt()).getFirst(), keys);
           String hmac = key.substring(parsedKey.secretIdPrefix().length());
-          byHmac.put(parsedKey.mountStoragePrefix() + hmac, Map.entry(role, keys));
+          roleAndKeysByHmac.put(parsedKey.mountStoragePrefix() + hmac, Map.entry(role, keys));
           accessorPrefixes.add(parsedKey.mountStoragePrefix() + "accessor");
         });
     snapshot.scan(
         accessorPrefixes,
-        (key, encrypted) -> {
-          byte[] content = encrypted.read();
+        (key, lazyContent) -> {
+          byte[] content = lazyContent.read();
           String hmac = Json.text(StoredJson.parse(key, content), "secret_id_hmac").orElse("");
           Map.Entry<StoredItem, List<String>> owner =
-              byHmac.get(keyParser.parse(key).mountStoragePrefix() + hmac);
+              roleAndKeysByHmac.get(keyParser.parse(key).mountStoragePrefix() + hmac);
           if (owner != null) {
             owner.getKey().records.put(key, content);
             owner.getValue().add(key);
@@ -212,12 +212,12 @@ public final class StoredItem {
 
   /** Returns the item's ID, which is the same in all snapshots, even after its mount was moved. */
   public String id() {
-    return first.id();
+    return firstPart.id();
   }
 
   /** Returns the item's Vault path, including its namespace. */
   public String path() {
-    return mainPart.orElse(first).path();
+    return mainPart.orElse(firstPart).path();
   }
 
   /**
@@ -225,7 +225,7 @@ public final class StoredItem {
    * record is missing.
    */
   public ParsedStorageKey parsedKey() {
-    return mainPart.orElse(first).parsedKey();
+    return mainPart.orElse(firstPart).parsedKey();
   }
 
   /** Returns the item's main record, or nothing if only leftover secondary records are stored. */
@@ -266,13 +266,13 @@ public final class StoredItem {
   }
 
   public int secretIdCount() {
-    return secretIds.size();
+    return storageKeysBySecretId.size();
   }
 
   /** Returns the storage keys of the matching secret IDs and of their accessors. */
-  public Set<String> secretIdKeys(Predicate<ItemPart> wanted) {
-    return secretIds.entrySet().stream()
-        .filter(secretId -> wanted.test(secretId.getKey()))
+  public Set<String> secretIdKeys(Predicate<ItemPart> filter) {
+    return storageKeysBySecretId.entrySet().stream()
+        .filter(secretId -> filter.test(secretId.getKey()))
         .flatMap(secretId -> secretId.getValue().stream())
         .collect(Collectors.toSet());
   }
@@ -282,7 +282,7 @@ public final class StoredItem {
    * the time of the later state's snapshot, and those of their accessors.
    */
   public Set<String> secretIdKeysPossiblySpentBy(StoredItem later) {
-    return secretIdKeys(secretId -> !secretId.isSecretIdSurelyValidAt(later.first.takenAt()));
+    return secretIdKeys(secretId -> !secretId.isSecretIdSurelyValidAt(later.firstPart.takenAt()));
   }
 
   /**
@@ -290,29 +290,33 @@ public final class StoredItem {
    * for messages. Besides field names, the list can contain "secret IDs" or "key material".
    */
   public List<String> credentialsLostIn(StoredItem later) {
-    List<String> lost =
+    List<String> lostCredentials =
         new ArrayList<>(
             ItemComparison.forward(mainPart.orElseThrow(), later.mainPart.orElseThrow())
-                .credentials());
-    Set<String> secrets = secretIdKeys(_ -> true);
-    Set<String> spent = secretIdKeysPossiblySpentBy(later);
-    if (secrets.stream().anyMatch(key -> !spent.contains(key) && !later.records.containsKey(key))) {
-      lost.add("secret IDs");
+                .changedCredentialNames());
+    Set<String> allSecretIdKeys = secretIdKeys(_ -> true);
+    Set<String> possiblySpentKeys = secretIdKeysPossiblySpentBy(later);
+    if (allSecretIdKeys.stream()
+        .anyMatch(key -> !possiblySpentKeys.contains(key) && !later.records.containsKey(key))) {
+      lostCredentials.add("secret IDs");
     }
-    boolean companionsDiffer = !later.companions.entrySet().containsAll(companions.entrySet());
-    return lost.isEmpty() && companionsDiffer ? List.of("key material") : lost;
+    boolean companionsDiffer =
+        !later.companionFieldsByKey.entrySet().containsAll(companionFieldsByKey.entrySet());
+    return lostCredentials.isEmpty() && companionsDiffer
+        ? List.of("key material")
+        : lostCredentials;
   }
 
   /**
    * Returns the accessors of this AppRole's secret IDs that an earlier state lacks, although they
    * had been issued by then. Only a recovery or a restore brings a secret ID back.
    */
-  public List<String> secretIdsRevivedSince(StoredItem earlier) {
+  public List<String> accessorsRevivedSince(StoredItem earlier) {
     // A snapshot's time is rounded to the nearest second.
-    Instant latest = earlier.first.takenAt().minusMillis(500);
-    return secretIds.keySet().stream()
+    Instant issueCutoff = earlier.firstPart.takenAt().minusMillis(500);
+    return storageKeysBySecretId.keySet().stream()
         .filter(secretId -> !earlier.records.containsKey(secretId.parsedKey().storageKey()))
-        .filter(secretId -> secretId.wasIssuedBefore(latest))
+        .filter(secretId -> secretId.wasIssuedBefore(issueCutoff))
         .flatMap(secretId -> Json.text(secretId.fields(), "secret_id_accessor").stream())
         .sorted()
         .toList();

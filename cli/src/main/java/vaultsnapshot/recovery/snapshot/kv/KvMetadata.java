@@ -37,33 +37,33 @@ public final class KvMetadata {
 
   private final List<Version> versions = new ArrayList<>(1);
   private final Settings settings;
-  private final Map<String, String> custom = new TreeMap<>();
+  private final Map<String, String> customMetadata = new TreeMap<>();
 
   /** The metadata of one version of the secret. A time that isn't set is {@link Instant#EPOCH}. */
   private record Version(
-      long number, Instant created, Instant deletion, boolean destroyed, String author) {
+      long number, Instant createdAt, Instant deletionTime, boolean isDestroyed, String author) {
     /**
      * Returns whether the version's deletion time, which can be in the future, had passed when the
      * snapshot was taken. It allows one more second, because a snapshot's time is rounded to
      * seconds.
      */
     boolean isDeletedBy(Instant takenAt) {
-      return deletion.isAfter(Instant.EPOCH) && !deletion.isAfter(takenAt.plusSeconds(1));
+      return deletionTime.isAfter(Instant.EPOCH) && !deletionTime.isAfter(takenAt.plusSeconds(1));
     }
   }
 
   /**
    * The settings that both a KV v2 secret and a KV v2 engine have.
    *
-   * @param unknown the numbers of the protobuf fields that this CLI doesn't know, which a newer
-   *     server has added
+   * @param unknownFieldNumbers the numbers of the protobuf fields that this CLI doesn't know, which
+   *     a newer server has added
    */
   private record Settings(
       long maxVersions,
       boolean casRequired,
       long deleteAfterSeconds,
       boolean metadataCasRequired,
-      List<Integer> unknown) {
+      List<Integer> unknownFieldNumbers) {
     static Settings ofSecret(ProtobufMessage metadata) {
       return new Settings(
           metadata.number(KeyMetadataField.MAX_VERSIONS),
@@ -82,14 +82,14 @@ public final class KvMetadata {
           unknownFields(config, KvConfigField.DELETE_VERSION_AFTER));
     }
 
-    private static List<Integer> unknownFields(ProtobufMessage message, int lastKnown) {
+    private static List<Integer> unknownFields(ProtobufMessage message, int lastKnownField) {
       return message.fieldNumbers(field ->
-          field > lastKnown
+          field > lastKnownField
               && field != OpenBaoKvField.METADATA_CAS_REQUIRED
               && field != OpenBaoKvField.CURRENT_METADATA_VERSION);
     }
 
-    JsonObject json() {
+    JsonObject toJson() {
       JsonObject json =
           Json.of(
               "max_versions",
@@ -97,12 +97,12 @@ public final class KvMetadata {
               "cas_required",
               casRequired,
               "delete_version_after",
-              duration(deleteAfterSeconds),
+              formatDuration(deleteAfterSeconds),
               "metadata_cas_required",
               metadataCasRequired ? Optional.of(true) : Optional.empty());
       // Add a placeholder for each unknown field. No server returns fields with these names, so a
       // recovery through the API reports the unknown settings as lost.
-      unknown.forEach(field -> json.addProperty("unknown_field_" + field, true));
+      unknownFieldNumbers.forEach(field -> json.addProperty("unknown_field_" + field, true));
       return json;
     }
   }
@@ -126,8 +126,8 @@ public final class KvMetadata {
       versions.add(
           new Version(
               entry.number(MapEntryField.KEY),
-              instant(version.message(VersionMetadataField.CREATED_TIME)),
-              instant(version.message(VersionMetadataField.DELETION_TIME)),
+              toInstant(version.message(VersionMetadataField.CREATED_TIME)),
+              toInstant(version.message(VersionMetadataField.DELETION_TIME)),
               version.number(VersionMetadataField.DESTROYED) != 0,
               // Many versions share a few authors.
               version
@@ -137,7 +137,8 @@ public final class KvMetadata {
     }
     message
         .messages(KeyMetadataField.CUSTOM_METADATA)
-        .forEach(pair -> custom.put(pair.text(MapEntryField.KEY), pair.text(MapEntryField.VALUE)));
+        .forEach(pair ->
+            customMetadata.put(pair.text(MapEntryField.KEY), pair.text(MapEntryField.VALUE)));
   }
 
   /**
@@ -158,12 +159,13 @@ public final class KvMetadata {
   }
 
   private static Optional<Instant> deletionTime(ProtobufMessage metadata) {
-    long newest = metadata.number(KeyMetadataField.CURRENT_VERSION);
+    long newestVersion = metadata.number(KeyMetadataField.CURRENT_VERSION);
     for (ProtobufMessage entry : metadata.messages(KeyMetadataField.VERSIONS)) {
-      if (entry.number(MapEntryField.KEY) == newest) {
-        Instant deletion =
-            instant(entry.message(MapEntryField.VALUE).message(VersionMetadataField.DELETION_TIME));
-        return deletion.equals(Instant.EPOCH) ? Optional.empty() : Optional.of(deletion);
+      if (entry.number(MapEntryField.KEY) == newestVersion) {
+        Instant deletionTime =
+            toInstant(
+                entry.message(MapEntryField.VALUE).message(VersionMetadataField.DELETION_TIME));
+        return deletionTime.equals(Instant.EPOCH) ? Optional.empty() : Optional.of(deletionTime);
       }
     }
     return Optional.empty();
@@ -195,11 +197,11 @@ public final class KvMetadata {
    */
   boolean isDeleted(long number, Instant takenAt) {
     Optional<Version> version = version(number);
-    if (version.isEmpty() || version.get().destroyed()) {
+    if (version.isEmpty() || version.get().isDestroyed()) {
       return true;
     }
-    Instant deletion = version.get().deletion();
-    return !deletion.equals(Instant.EPOCH) && !deletion.isAfter(takenAt.plusSeconds(1));
+    Instant deletionTime = version.get().deletionTime();
+    return !deletionTime.equals(Instant.EPOCH) && !deletionTime.isAfter(takenAt.plusSeconds(1));
   }
 
   private Optional<Version> version(long number) {
@@ -213,39 +215,40 @@ public final class KvMetadata {
 
   Optional<ListedSecret.Version> newestVersion() {
     return version(currentVersion)
-        .map(version -> new ListedSecret.Version(version.number(), time(version.created())));
+        .map(
+            version -> new ListedSecret.Version(version.number(), formatTime(version.createdAt())));
   }
 
   /** Returns the number of the requested version. As in Vault, no version or 0 means the newest. */
-  public long numberOf(Optional<Long> version) {
-    return version.filter(chosen -> chosen != 0).orElse(currentVersion);
+  public long resolveVersionNumber(Optional<Long> version) {
+    return version.filter(number -> number != 0).orElse(currentVersion);
   }
 
   /** Returns all versions except the destroyed ones. Deleted versions still have their data. */
   public List<Long> undestroyedVersions() {
-    List<Long> readable = new ArrayList<>(versions.size());
+    List<Long> versionNumbers = new ArrayList<>(versions.size());
     for (Version version : versions) {
-      if (!version.destroyed()) {
-        readable.add(version.number());
+      if (!version.isDestroyed()) {
+        versionNumbers.add(version.number());
       }
     }
-    readable.sort(null);
-    return readable;
+    versionNumbers.sort(null);
+    return versionNumbers;
   }
 
   /** Returns the newest version's deletion time, past or scheduled. */
   public Optional<Instant> newestDeletionTime() {
-    return version(currentVersion).map(Version::deletion).filter(Instant.EPOCH::isBefore);
+    return version(currentVersion).map(Version::deletionTime).filter(Instant.EPOCH::isBefore);
   }
 
   /**
    * Returns the version that was written at exactly this time, unless it is destroyed or has a
    * deletion time.
    */
-  public Optional<Long> undeletedVersionWrittenAt(Instant written) {
+  public Optional<Long> undeletedVersionWrittenAt(Instant writtenAt) {
     return versions.stream()
-        .filter(version -> version.created().equals(written))
-        .filter(version -> !version.destroyed() && version.deletion().equals(Instant.EPOCH))
+        .filter(version -> version.createdAt().equals(writtenAt))
+        .filter(version -> !version.isDestroyed() && version.deletionTime().equals(Instant.EPOCH))
         .map(Version::number)
         .findFirst();
   }
@@ -256,12 +259,12 @@ public final class KvMetadata {
    * number. Destroyed versions are left out.
    */
   public Map<Long, Instant> findScheduledDeletions(Duration lifetime, Instant writtenSince) {
-    Map<Long, Instant> ends = new TreeMap<>();
+    Map<Long, Instant> deletionTimes = new TreeMap<>();
     versions.stream()
-        .filter(version -> !version.destroyed() && version.created().isAfter(writtenSince))
-        .filter(version -> version.created().plus(lifetime).equals(version.deletion()))
-        .forEach(version -> ends.put(version.number(), version.deletion()));
-    return ends;
+        .filter(version -> !version.isDestroyed() && version.createdAt().isAfter(writtenSince))
+        .filter(version -> version.createdAt().plus(lifetime).equals(version.deletionTime()))
+        .forEach(version -> deletionTimes.put(version.number(), version.deletionTime()));
+    return deletionTimes;
   }
 
   /**
@@ -276,24 +279,31 @@ public final class KvMetadata {
       return List.of();
     }
     List<Instant> times = new ArrayList<>();
-    for (Version now : versions) {
-      Version old =
+    for (Version laterVersion : versions) {
+      Version earlierVersion =
           earlier
-              .version(now.number())
-              .orElse(new Version(now.number(), now.created(), Instant.EPOCH, false, now.author()));
-      boolean isNew = now.number() > earlier.currentVersion;
-      boolean hasNewEnd = !now.deletion().equals(old.deletion());
-      boolean isDeleted = isDeleted(now.number(), takenAt);
-      if (!now.created().equals(old.created())
-          || now.destroyed() != old.destroyed()
-          || (hasNewEnd && !isDeleted && !isNew)) {
+              .version(laterVersion.number())
+              .orElse(
+                  new Version(
+                      laterVersion.number(),
+                      laterVersion.createdAt(),
+                      Instant.EPOCH,
+                      false,
+                      laterVersion.author()));
+      boolean isNew = laterVersion.number() > earlier.currentVersion;
+      boolean hasNewDeletionTime =
+          !laterVersion.deletionTime().equals(earlierVersion.deletionTime());
+      boolean isDeleted = isDeleted(laterVersion.number(), takenAt);
+      if (!laterVersion.createdAt().equals(earlierVersion.createdAt())
+          || laterVersion.isDestroyed() != earlierVersion.isDestroyed()
+          || (hasNewDeletionTime && !isDeleted && !isNew)) {
         return List.of();
       }
       if (isNew) {
-        times.add(now.created());
+        times.add(laterVersion.createdAt());
       }
-      if (hasNewEnd && isDeleted) {
-        times.add(now.deletion());
+      if (hasNewDeletionTime && isDeleted) {
+        times.add(laterVersion.deletionTime());
       }
     }
     return times.stream().sorted().toList();
@@ -317,7 +327,7 @@ public final class KvMetadata {
 
   /** Returns when the secret's metadata was created. */
   public Optional<Instant> createdAt() {
-    return Optional.of(instant(ProtobufMessage.parse(encodedCreatedTime)))
+    return Optional.of(toInstant(ProtobufMessage.parse(encodedCreatedTime)))
         .filter(Instant.EPOCH::isBefore);
   }
 
@@ -328,7 +338,10 @@ public final class KvMetadata {
   public Optional<Instant> changedAt(Instant takenAt) {
     return versions.stream()
         .max(Comparator.comparingLong(Version::number))
-        .map(newest -> newest.isDeletedBy(takenAt) ? newest.deletion() : newest.created())
+        .map(newestVersion ->
+            newestVersion.isDeletedBy(takenAt)
+                ? newestVersion.deletionTime()
+                : newestVersion.createdAt())
         .filter(Instant.EPOCH::isBefore);
   }
 
@@ -346,46 +359,47 @@ public final class KvMetadata {
         .map(version ->
             new KvVersion(
                 version.number(),
-                version.created(),
-                KvVersion.State.of(version.destroyed(), version.isDeletedBy(takenAt)),
+                version.createdAt(),
+                KvVersion.State.of(version.isDestroyed(), version.isDeletedBy(takenAt)),
                 version.number() == currentVersion,
                 Optional.of(version.author()).filter(name -> !name.isEmpty())))
         .toList();
   }
 
   public List<Long> destroyedVersions() {
-    return versions.stream().filter(Version::destroyed).map(Version::number).sorted().toList();
+    return versions.stream().filter(Version::isDestroyed).map(Version::number).sorted().toList();
   }
 
   /** Returns the {@code metadata} that Vault's API returns for this version, if it exists. */
-  public Optional<JsonObject> describe(long number) {
-    return version(number).map(this::describe);
+  public Optional<JsonObject> apiMetadataOf(long number) {
+    return version(number).map(this::apiMetadataOf);
   }
 
-  private JsonObject describe(Version version) {
-    JsonObject description = Json.of("created_time", time(version.created()));
-    description.add("custom_metadata", custom.isEmpty() ? JsonNull.INSTANCE : custom());
-    description.addProperty("deletion_time", time(version.deletion()));
-    description.addProperty("destroyed", version.destroyed());
-    description.addProperty("version", version.number());
-    return description;
+  private JsonObject apiMetadataOf(Version version) {
+    JsonObject apiMetadata = Json.of("created_time", formatTime(version.createdAt()));
+    apiMetadata.add(
+        "custom_metadata", customMetadata.isEmpty() ? JsonNull.INSTANCE : customMetadata());
+    apiMetadata.addProperty("deletion_time", formatTime(version.deletionTime()));
+    apiMetadata.addProperty("destroyed", version.isDestroyed());
+    apiMetadata.addProperty("version", version.number());
+    return apiMetadata;
   }
 
   /** Returns when a version was written, or an empty string if it doesn't exist. */
   public String createdTime(long number) {
-    return version(number).map(version -> time(version.created())).orElse("");
+    return version(number).map(version -> formatTime(version.createdAt())).orElse("");
   }
 
   /** Returns the secret's custom metadata and all its settings, in the API's format. */
   public JsonObject settings() {
-    JsonObject json = settings.json();
-    json.add("custom_metadata", custom());
+    JsonObject json = settings.toJson();
+    json.add("custom_metadata", customMetadata());
     return json;
   }
 
   /** Converts the stored configuration of a KV v2 engine to the API's format. */
   public static JsonObject engineSettings(ProtobufMessage config) {
-    return Settings.ofEngine(config).json();
+    return Settings.ofEngine(config).toJson();
   }
 
   /**
@@ -400,32 +414,32 @@ public final class KvMetadata {
    * Formats a number of seconds as the server does, such as {@code 1h0m0s}. The value -1, which
    * means never, becomes {@code -1s}.
    */
-  private static String duration(long seconds) {
+  private static String formatDuration(long seconds) {
     String minutes = seconds < 60 ? "" : seconds / 60 % 60 + "m";
     String hours = seconds < 3_600 ? "" : seconds / 3_600 + "h";
     return hours + minutes + seconds % 60 + "s";
   }
 
-  private JsonObject custom() {
+  private JsonObject customMetadata() {
     JsonObject json = new JsonObject();
-    custom.forEach(json::addProperty);
+    customMetadata.forEach(json::addProperty);
     return json;
   }
 
   /**
    * Formats a protobuf timestamp as Vault's API does, or returns an empty string if it isn't set.
    */
-  public static String time(ProtobufMessage timestamp) {
-    return time(instant(timestamp));
+  public static String formatTime(ProtobufMessage timestamp) {
+    return formatTime(toInstant(timestamp));
   }
 
-  private static String time(Instant time) {
+  private static String formatTime(Instant time) {
     return time.equals(Instant.EPOCH)
         ? ""
         : DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(time.atOffset(ZoneOffset.UTC));
   }
 
-  private static Instant instant(ProtobufMessage timestamp) {
+  private static Instant toInstant(ProtobufMessage timestamp) {
     return Instant.ofEpochSecond(
         timestamp.number(TimeField.SECONDS), timestamp.number(TimeField.NANOS));
   }

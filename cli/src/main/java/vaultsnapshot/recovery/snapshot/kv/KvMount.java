@@ -15,8 +15,8 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
  * @param isVersioned whether the engine is KV v2
  */
 public record KvMount(String path, String dataStoragePrefix, boolean isVersioned) {
-  private static final byte[] NAMESPACES = "namespaces/".getBytes(US_ASCII);
-  private static final byte[] METADATA = "metadata/".getBytes(US_ASCII);
+  private static final byte[] NAMESPACES_PREFIX = "namespaces/".getBytes(US_ASCII);
+  private static final byte[] METADATA_PREFIX = "metadata/".getBytes(US_ASCII);
 
   /** Returns the mount as a KV engine, or nothing if it has another type. */
   public static Optional<KvMount> of(Mount engine, Namespace namespace) {
@@ -52,16 +52,18 @@ public record KvMount(String path, String dataStoragePrefix, boolean isVersioned
    * reads bytes, because decoding millions of storage keys is slow.
    */
   public static boolean mayBeMetadata(byte[] key) {
-    int at = 0;
-    for (int slashes = hasAt(key, 0, NAMESPACES) ? 5 : 3; slashes > 0 && at < key.length; at++) {
-      if (key[at] == '/') {
-        slashes--;
+    int index = 0;
+    for (int slashesLeft = matchesAt(key, 0, NAMESPACES_PREFIX) ? 5 : 3;
+        slashesLeft > 0 && index < key.length;
+        index++) {
+      if (key[index] == '/') {
+        slashesLeft--;
       }
     }
-    return hasAt(key, at, METADATA);
+    return matchesAt(key, index, METADATA_PREFIX);
   }
 
-  private static boolean hasAt(byte[] key, int start, byte[] text) {
+  private static boolean matchesAt(byte[] key, int start, byte[] text) {
     int end = Math.min(key.length, start + text.length);
     return Arrays.equals(key, start, end, text, 0, text.length);
   }

@@ -29,9 +29,9 @@ public final class KvPathCipher {
    * The number of base-62 digits that one division produces, which is the most that fit into an
    * int. Dividing a BigInteger once per digit would be slow.
    */
-  private static final int GROUP_DIGITS = 5;
+  private static final int DIGITS_PER_GROUP = 5;
 
-  private static final BigInteger GROUP = BigInteger.valueOf(BASE).pow(GROUP_DIGITS);
+  private static final BigInteger GROUP_DIVISOR = BigInteger.valueOf(BASE).pow(DIGITS_PER_GROUP);
 
   /** The version of the key that encrypts secret names. The engine never rotates that key. */
   private static final String KEY_VERSION = "1";
@@ -69,8 +69,9 @@ public final class KvPathCipher {
       byte[] content = namespace.decrypt(reader);
       try {
         Key key = StoredJson.read(reader.key(), content, Policy.class).keys().get(KEY_VERSION);
-        return Optional.ofNullable(key).map(found -> new KvPathCipher(mount, found.bytes()));
-      } catch (IOException | IllegalArgumentException otherForm) {
+        return Optional.ofNullable(key)
+            .map(storedKey -> new KvPathCipher(mount, storedKey.bytes()));
+      } catch (IOException | IllegalArgumentException unknownFormat) {
         return Optional.empty();
       }
     }
@@ -83,10 +84,11 @@ public final class KvPathCipher {
     StringBuilder key = new StringBuilder(prefix);
     // Each segment is encrypted with its parent path as the context. That path is relative to the
     // mount's storage prefix, so it starts with UUID/metadata.
-    String parent = prefix.substring(prefix.lastIndexOf('/', prefix.lastIndexOf('/') - 1) + 1);
+    String parentPath = prefix.substring(prefix.lastIndexOf('/', prefix.lastIndexOf('/') - 1) + 1);
     for (String part : name.split("/", -1)) {
-      key.append('/').append(base62(encrypt(parent, part.getBytes(StandardCharsets.UTF_8))));
-      parent += "/" + part;
+      key.append('/')
+          .append(encodeBase62(encrypt(parentPath, part.getBytes(StandardCharsets.UTF_8))));
+      parentPath += "/" + part;
     }
     return key.toString();
   }
@@ -95,26 +97,26 @@ public final class KvPathCipher {
    * Decrypts the storage key of a secret's metadata, and returns the secret's path below its mount.
    * Returns nothing if the storage key can't be decrypted.
    */
-  public Optional<String> nameOf(String metadataKey) {
-    String parent =
+  public Optional<String> decryptName(String metadataKey) {
+    String parentPath =
         mount
             .listingStoragePrefix()
             .substring(mount.mountStoragePrefix().length())
             .replaceFirst("/$", "");
     List<String> parts = new ArrayList<>();
-    for (String encrypted :
+    for (String ciphertext :
         metadataKey.substring(mount.listingStoragePrefix().length()).split("/", -1)) {
-      Optional<String> part = decrypt(parent, encrypted);
+      Optional<String> part = decrypt(parentPath, ciphertext);
       if (part.isEmpty()) {
         return Optional.empty();
       }
       parts.add(part.get());
-      parent += "/" + part.get();
+      parentPath += "/" + part.get();
     }
     return Optional.of(String.join("/", parts));
   }
 
-  private Optional<String> decrypt(String parent, String base62) {
+  private Optional<String> decrypt(String parentPath, String base62) {
     BigInteger number = BigInteger.ZERO;
     for (int i = 0; i < base62.length(); i++) {
       number =
@@ -124,41 +126,42 @@ public final class KvPathCipher {
     }
     String text = new String(number.toByteArray(), StandardCharsets.US_ASCII);
     try {
-      byte[] encrypted = Base64.getDecoder().decode(text.substring(text.indexOf(':') + 1));
-      return AesGcm.decrypt(expand(new byte[0], parent, 1), encrypted, 0, new byte[0])
+      byte[] ciphertext = Base64.getDecoder().decode(text.substring(text.indexOf(':') + 1));
+      return AesGcm.decrypt(hkdfExpand(new byte[0], parentPath, 1), ciphertext, 0, new byte[0])
           .map(part -> new String(part, StandardCharsets.UTF_8));
     } catch (IllegalArgumentException notBase64) {
       return Optional.empty();
     }
   }
 
-  private String encrypt(String parent, byte[] part) {
-    byte[] aesKey = expand(new byte[0], parent, 1);
-    byte[] nonce = Arrays.copyOf(Sha256.hmac(expand(aesKey, parent, 2), part), AesGcm.NONCE_BYTES);
-    byte[] encrypted = AesGcm.encrypt(aesKey, nonce, part, new byte[0]);
-    return KEY_VERSION + ":" + Base64.getEncoder().encodeToString(encrypted);
+  private String encrypt(String parentPath, byte[] part) {
+    byte[] aesKey = hkdfExpand(new byte[0], parentPath, 1);
+    byte[] nonce =
+        Arrays.copyOf(Sha256.hmac(hkdfExpand(aesKey, parentPath, 2), part), AesGcm.NONCE_BYTES);
+    byte[] ciphertext = AesGcm.encrypt(aesKey, nonce, part, new byte[0]);
+    return KEY_VERSION + ":" + Base64.getEncoder().encodeToString(ciphertext);
   }
 
   /**
    * Returns one output block of HKDF-SHA256's expand step (RFC 5869), with the parent path as its
    * info.
    */
-  private byte[] expand(byte[] previous, String parent, int block) {
-    byte[] info = (parent + (char) block).getBytes(StandardCharsets.UTF_8);
-    byte[] message = Arrays.copyOf(previous, previous.length + info.length);
-    System.arraycopy(info, 0, message, previous.length, info.length);
+  private byte[] hkdfExpand(byte[] previousBlock, String parentPath, int blockNumber) {
+    byte[] info = (parentPath + (char) blockNumber).getBytes(StandardCharsets.UTF_8);
+    byte[] message = Arrays.copyOf(previousBlock, previousBlock.length + info.length);
+    System.arraycopy(info, 0, message, previousBlock.length, info.length);
     return Sha256.hmac(extractedKey, message);
   }
 
-  private static String base62(String text) {
+  private static String encodeBase62(String text) {
     StringBuilder digits = new StringBuilder();
     BigInteger rest = new BigInteger(1, text.getBytes(StandardCharsets.US_ASCII));
     while (rest.signum() > 0) {
-      BigInteger[] step = rest.divideAndRemainder(GROUP);
-      rest = step[0];
-      int group = step[1].intValue();
+      BigInteger[] quotientAndRemainder = rest.divideAndRemainder(GROUP_DIVISOR);
+      rest = quotientAndRemainder[0];
+      int group = quotientAndRemainder[1].intValue();
       // Pad every group with zeros, except the most significant one.
-      for (int i = 0; i < GROUP_DIGITS && (group > 0 || rest.signum() > 0); i++) {
+      for (int i = 0; i < DIGITS_PER_GROUP && (group > 0 || rest.signum() > 0); i++) {
         digits.append(DIGITS.charAt(group % BASE));
         group /= BASE;
       }

@@ -50,7 +50,7 @@ public final class SnapshotSecretReader {
     List<KvVersion> versions = new ArrayList<>();
     KvMount engine = KvMount.of(mount.entry(), namespace).orElseThrow();
     if (engine.isVersioned()) {
-      new KvVersions(namespace, engine)
+      new KvVersionReader(namespace, engine)
           .readNamed(
               List.of(name),
               (metadata, takenAt) -> {
@@ -67,7 +67,7 @@ public final class SnapshotSecretReader {
   /** Returns the fields of a version, or else of the newest one. */
   public JsonObject read(Optional<Long> version) throws IOException, InterruptedException {
     // As in a plan, KV v1 has only one value, whatever version is requested.
-    return new KvSecrets(namespace)
+    return new KvSecretReader(namespace)
         .read(
             mount.entry().path() + name,
             version.filter(_ -> mount.entry().typeAndVersion().equals(Mount.KV_V2)))

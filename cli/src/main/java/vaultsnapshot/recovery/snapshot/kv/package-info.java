@@ -1,4 +1,4 @@
-/** Reads the secrets of KV engines from a snapshot. Start reading at {@code KvSecrets}. */
+/** Reads the secrets of KV engines from a snapshot. Start reading at {@code KvSecretReader}. */
 @NullMarked
 package vaultsnapshot.recovery.snapshot.kv;
 

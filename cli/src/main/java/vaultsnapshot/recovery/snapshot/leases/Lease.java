@@ -40,6 +40,6 @@ public record Lease(
 
   /** Returns whether the lease will have expired by the given time, unless a client renews it. */
   public boolean expiresBy(Instant time) {
-    return expiresAt.filter(last -> !last.isAfter(time)).isPresent();
+    return expiresAt.filter(expiry -> !expiry.isAfter(time)).isPresent();
   }
 }

@@ -26,62 +26,65 @@ public final class Leases {
    * unseal keys. Batch tokens aren't stored, and the initial root token has no lease.
    */
   public static void forEach(OpenSnapshot snapshot, Consumer<Lease> receiver) throws IOException {
-    Map<String, String> namespaces = new HashMap<>(Map.of(STORAGE_PREFIX, ""));
+    Map<String, String> namespacesByLeasePrefix = new HashMap<>(Map.of(STORAGE_PREFIX, ""));
     Namespace.storagePrefixesByPath(snapshot)
         .forEach((path, prefix) -> {
           if (!Namespace.hasSeparateKeyring(snapshot, prefix)) {
-            namespaces.put(prefix + STORAGE_PREFIX, path);
+            namespacesByLeasePrefix.put(prefix + STORAGE_PREFIX, path);
           }
         });
     snapshot.scan(
-        namespaces.keySet(),
+        namespacesByLeasePrefix.keySet(),
         (key, content) -> {
           int id = key.indexOf(STORAGE_PREFIX) + STORAGE_PREFIX.length();
-          String namespace = Objects.requireNonNull(namespaces.get(key.substring(0, id)));
+          String namespace =
+              Objects.requireNonNull(namespacesByLeasePrefix.get(key.substring(0, id)));
           receiver.accept(read(namespace, key.substring(id), content.read()));
         });
   }
 
   static Lease read(String namespace, String id, byte[] content) throws IOException {
-    String name = "The lease " + namespace + id;
-    JsonObject stored = StoredJson.parse(name, content);
-    Optional<JsonObject> login = Json.object(stored, "auth");
-    JsonObject options = login.orElseGet(() -> Json.objectOrEmpty(stored, "secret"));
-    Optional<Instant> end;
+    String errorSubject = "The lease " + namespace + id;
+    JsonObject storedLease = StoredJson.parse(errorSubject, content);
+    Optional<JsonObject> loginAuth = Json.object(storedLease, "auth");
+    JsonObject leaseOptions = loginAuth.orElseGet(() -> Json.objectOrEmpty(storedLease, "secret"));
+    Optional<Instant> expiresAt;
     try {
       // Treat Go's zero time, in the year 1, as "never expires".
-      end =
-          Optional.of(Instant.parse(Json.text(stored, "expire_time").orElse("")))
+      expiresAt =
+          Optional.of(Instant.parse(Json.text(storedLease, "expire_time").orElse("")))
               .filter(Instant.EPOCH::isBefore);
-    } catch (DateTimeParseException quotesContent) {
-      throw StoredJson.unknownFormatError(name);
+    } catch (DateTimeParseException malformedTime) {
+      throw StoredJson.unknownFormatError(errorSubject);
     }
     // Vault keeps a lease that it failed to revoke, but never renews it, so it isn't renewable.
-    boolean isIrrevocable = !Json.text(stored, "revokeErr").orElse("").isEmpty();
+    boolean isIrrevocable = !Json.text(storedLease, "revokeErr").orElse("").isEmpty();
     return new Lease(
-        login.isPresent(),
+        loginAuth.isPresent(),
         namespace,
         id,
-        login.flatMap(auth -> loginRole(stored, auth)),
-        end,
-        Json.flag(options, "renewable").orElse(false) && end.isPresent() && !isIrrevocable);
+        loginAuth.flatMap(auth -> loginRole(storedLease, auth)),
+        expiresAt,
+        Json.flag(leaseOptions, "renewable").orElse(false)
+            && expiresAt.isPresent()
+            && !isIrrevocable);
   }
 
   /**
    * Returns the role that a token logged in with. Vault can leave {@code login_role} empty, so this
    * falls back to the token's metadata, where most auth methods put the role.
    */
-  private static Optional<String> loginRole(JsonObject stored, JsonObject auth) {
+  private static Optional<String> loginRole(JsonObject storedLease, JsonObject auth) {
     JsonObject metadata = Json.objectOrEmpty(auth, "metadata");
     // Report no role for tokens from auth/token/. Their metadata is user-supplied, and their path
     // already names the role.
-    boolean isAuthMethod = !Json.text(stored, "path").orElse("").startsWith("auth/token/");
+    boolean isFromLogin = !Json.text(storedLease, "path").orElse("").startsWith("auth/token/");
     return Stream.of(
-            Json.text(stored, "login_role"),
+            Json.text(storedLease, "login_role"),
             Json.text(metadata, "role_name"),
             Json.text(metadata, "role"))
         .flatMap(Optional::stream)
-        .filter(role -> isAuthMethod && !role.isEmpty())
+        .filter(role -> isFromLogin && !role.isEmpty())
         .findFirst();
   }
 }

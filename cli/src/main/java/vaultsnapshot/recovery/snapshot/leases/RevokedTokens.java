@@ -12,7 +12,7 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /** Counts the tokens that disappeared between two snapshots before they had expired. */
 public final class RevokedTokens {
-  private static final String TOKEN_LEASES = "sys/expire/id/auth/";
+  private static final String TOKEN_LEASE_PREFIX = "sys/expire/id/auth/";
 
   private RevokedTokens() {}
 
@@ -23,22 +23,23 @@ public final class RevokedTokens {
    * @param namespace the namespace whose tokens are counted, including those of the namespaces
    *     below it
    */
-  public static long between(OpenSnapshot from, OpenSnapshot to, String namespace)
+  public static long countBetween(
+      OpenSnapshot earlierSnapshot, OpenSnapshot laterSnapshot, String namespace)
       throws IOException {
     List<String> prefixes = new ArrayList<>();
-    for (String each : from.readableNamespaces()) {
-      if (FullPath.namespacePrefix(each).startsWith(FullPath.namespacePrefix(namespace))) {
-        prefixes.add(from.namespace(each).storagePrefix() + TOKEN_LEASES);
+    for (String namespacePath : earlierSnapshot.readableNamespacePaths()) {
+      if (FullPath.namespacePrefix(namespacePath).startsWith(FullPath.namespacePrefix(namespace))) {
+        prefixes.add(earlierSnapshot.namespace(namespacePath).storagePrefix() + TOKEN_LEASE_PREFIX);
       }
     }
     // Add a second, because a snapshot's time is rounded to seconds.
-    Instant end = to.takenAt().plusSeconds(1);
+    Instant cutoff = laterSnapshot.takenAt().plusSeconds(1);
     AtomicLong count = new AtomicLong();
-    try (EntryReader later = new EntryReader(to.archive().open())) {
-      from.scan(
+    try (EntryReader laterReader = new EntryReader(laterSnapshot.archive().open())) {
+      earlierSnapshot.scan(
           prefixes,
           (key, lease) -> {
-            if (!later.find(key) && outlasts(key, lease, end)) {
+            if (!laterReader.find(key) && isUnexpiredAt(key, lease, cutoff)) {
               count.incrementAndGet();
             }
           });
@@ -46,9 +47,9 @@ public final class RevokedTokens {
     return count.get();
   }
 
-  private static boolean outlasts(String key, LazyContent<byte[]> lease, Instant end) {
+  private static boolean isUnexpiredAt(String key, LazyContent<byte[]> lease, Instant cutoff) {
     try {
-      return !Leases.read("", key, lease.read()).expiresBy(end);
+      return !Leases.read("", key, lease.read()).expiresBy(cutoff);
     } catch (IOException unreadable) {
       // The count is only a hint, so a damaged lease must not stop the command.
       return false;

@@ -16,30 +16,35 @@ public enum AuthKind {
   TOKEN("token ns_token", "roles/", "", "", "allowed_policies"),
   LDAP_OR_OKTA("ldap okta", "", "users/ groups/", "config", ""),
   KERBEROS("kerberos", "", "groups/", "config/ldap", ""),
-  RADIUS("radius", "", "users/", "config", AuthKind.RADIUS_POLICIES),
-  GITHUB("github", "", "map/teams/ map/users/", "config", AuthKind.GITHUB_POLICIES);
+  RADIUS("radius", "", "users/", "config", AuthKind.RADIUS_POLICY_FIELD),
+  GITHUB("github", "", "map/teams/ map/users/", "config", AuthKind.GITHUB_POLICY_FIELD);
 
   /** The field in which a GitHub team or user has its policies, separated by commas. */
-  public static final String GITHUB_POLICIES = "value";
+  public static final String GITHUB_POLICY_FIELD = "value";
 
   /** The field of RADIUS's configuration with the policies of users who have no entry in Vault. */
-  public static final String RADIUS_POLICIES = "unregistered_user_policies";
+  public static final String RADIUS_POLICY_FIELD = "unregistered_user_policies";
 
   /** The policy fields that most methods have. Older records spell one with a capital letter. */
-  private static final String COMMON_FIELDS = "token_policies policies Policies";
+  private static final String COMMON_POLICY_FIELDS = "token_policies policies Policies";
 
   private final List<String> types;
   private final List<String> loginItemPrefixes;
   private final List<String> mappingPrefixes;
   private final List<String> configPaths;
-  private final List<String> ownPolicyFields;
+  private final List<String> extraPolicyFields;
 
-  AuthKind(String types, String logins, String mappings, String configs, String ownPolicyFields) {
-    this.types = words(types);
-    this.loginItemPrefixes = words(logins);
-    this.mappingPrefixes = words(mappings);
-    this.configPaths = words(configs);
-    this.ownPolicyFields = words(ownPolicyFields);
+  AuthKind(
+      String types,
+      String loginItemPrefixes,
+      String mappingPrefixes,
+      String configPaths,
+      String extraPolicyFields) {
+    this.types = splitWords(types);
+    this.loginItemPrefixes = splitWords(loginItemPrefixes);
+    this.mappingPrefixes = splitWords(mappingPrefixes);
+    this.configPaths = splitWords(configPaths);
+    this.extraPolicyFields = splitWords(extraPolicyFields);
   }
 
   /** Returns nothing for the type of an external plugin. */
@@ -48,10 +53,10 @@ public enum AuthKind {
   }
 
   /** Returns the fields in which any method attaches policies, as stored and in the API. */
-  public static List<String> policyFields() {
+  public static List<String> allPolicyFields() {
     return Stream.concat(
-            words(COMMON_FIELDS).stream(),
-            Stream.of(values()).flatMap(kind -> kind.ownPolicyFields.stream()))
+            splitWords(COMMON_POLICY_FIELDS).stream(),
+            Stream.of(values()).flatMap(kind -> kind.extraPolicyFields.stream()))
         .toList();
   }
 
@@ -73,7 +78,7 @@ public enum AuthKind {
     return configPaths;
   }
 
-  private static List<String> words(String text) {
+  private static List<String> splitWords(String text) {
     return text.isEmpty() ? List.of() : List.of(text.split(" ", -1));
   }
 }

@@ -26,20 +26,21 @@ public record Mount(String table, JsonObject tableEntry) {
   private static final Pattern EXTERNAL_CHANGE_TRIGGERS = Pattern.compile("(static-roles?|wal)/");
 
   /** The JSON texts of a setting that has its default. */
-  private static final Set<String> UNSET = Set.of("null", "0", "false", "\"\"", "[]", "{}");
+  private static final Set<String> UNSET_JSON_VALUES =
+      Set.of("null", "0", "false", "\"\"", "[]", "{}");
 
   /**
    * The mount types that Vault and OpenBao both have, although their plugin catalogs don't list
    * them.
    */
-  private static final Set<String> BUILT_IN =
+  private static final Set<String> UNCATALOGED_BUILT_IN_TYPES =
       Set.of("system", "cubbyhole", "identity", "token", "generic", "database");
 
   /**
    * The mount types that never connect to external systems. {@code cert} isn't one, because it
    * downloads CRLs.
    */
-  private static final Set<String> SELF_CONTAINED =
+  private static final Set<String> SELF_CONTAINED_TYPES =
       Set.of(
           "kv",
           "generic",
@@ -64,14 +65,14 @@ public record Mount(String table, JsonObject tableEntry) {
       throws ExplainedException {
     Mount mount = new Mount(table, tableEntry);
     boolean isVersioned = typeAndVersionOf(tableEntry).equals(KV_V2);
-    if (Stream.of("path", "type", "uuid").map(mount::text).anyMatch(String::isEmpty)
+    if (Stream.of("path", "type", "uuid").map(mount::textField).anyMatch(String::isEmpty)
         || (isVersioned && mount.backendUuid().isEmpty())) {
       throw StoredJson.unknownFormatError(key);
     }
     return mount;
   }
 
-  private String text(String field) {
+  private String textField(String field) {
     return Json.text(tableEntry, field).orElse("");
   }
 
@@ -80,19 +81,19 @@ public record Mount(String table, JsonObject tableEntry) {
    * with this name, inside the mount's own storage prefix ({@link #storagePrefix}).
    */
   public String backendUuid() {
-    return text("backend_aware_uuid");
+    return textField("backend_aware_uuid");
   }
 
   /** Returns the path as in Vault's policies, such as {@code secret/} or {@code auth/ldap/}. */
   public String path() {
-    return (isAuthMethod() ? "auth/" : "") + text("path");
+    return (isAuthMethod() ? "auth/" : "") + textField("path");
   }
 
   /** Returns a copy of this mount at another {@link #path}. */
   public Mount withPath(String path) {
-    JsonObject moved = tableEntry.deepCopy();
-    moved.addProperty("path", isAuthMethod() ? path.substring("auth/".length()) : path);
-    return new Mount(table, moved);
+    JsonObject movedEntry = tableEntry.deepCopy();
+    movedEntry.addProperty("path", isAuthMethod() ? path.substring("auth/".length()) : path);
+    return new Mount(table, movedEntry);
   }
 
   /**
@@ -105,7 +106,7 @@ public record Mount(String table, JsonObject tableEntry) {
 
   /** Returns the plugin's name, such as {@code kv}. */
   public String type() {
-    return text("type");
+    return textField("type");
   }
 
   /**
@@ -128,7 +129,7 @@ public record Mount(String table, JsonObject tableEntry) {
   }
 
   /** Returns the catalog path of the mount's plugin, such as {@code auth/ldap}. */
-  public String plugin() {
+  public String pluginCatalogPath() {
     // Before Vault 1.0, all external plugins had the type "plugin", and their name was in the
     // mount's config.
     String name =
@@ -155,7 +156,7 @@ public record Mount(String table, JsonObject tableEntry) {
    * it.
    */
   public boolean needsNoCatalogEntry() {
-    return BUILT_IN.contains(typeWithoutNsPrefix());
+    return UNCATALOGED_BUILT_IN_TYPES.contains(typeWithoutNsPrefix());
   }
 
   /**
@@ -189,7 +190,7 @@ public record Mount(String table, JsonObject tableEntry) {
    * Returns a pattern for the storage keys that a newly enabled, empty mount of this type already
    * has.
    */
-  public Pattern initialEntries() {
+  public Pattern initialKeysPattern() {
     return Pattern.compile(
         switch (typeAndVersionOf(tableEntry)) {
           case KV_V2 -> "[^/]+/(archive/metadata|policy/metadata|config|salt|upgrading)";
@@ -204,7 +205,7 @@ public record Mount(String table, JsonObject tableEntry) {
   /** Returns whether the mount needs neither an external system nor an external plugin. */
   public boolean isSelfContained() {
     String version = Json.text(tableEntry, "plugin_version").orElse("");
-    return SELF_CONTAINED.contains(typeWithoutNsPrefix())
+    return SELF_CONTAINED_TYPES.contains(typeWithoutNsPrefix())
         && (version.isEmpty() || version.contains("builtin"));
   }
 
@@ -215,15 +216,18 @@ public record Mount(String table, JsonObject tableEntry) {
         .asMap()
         .replaceAll((name, value) -> name.endsWith("_lease_ttl") ? nanosToSeconds(value) : value);
     settings.add("description", tableEntry.get("description"));
-    settings.asMap().values().removeIf(value -> value == null || UNSET.contains(value.toString()));
+    settings
+        .asMap()
+        .values()
+        .removeIf(value -> value == null || UNSET_JSON_VALUES.contains(value.toString()));
     return settings;
   }
 
   /** Converts a stored duration, in nanoseconds, to the seconds that the API uses. */
-  public static JsonElement nanosToSeconds(JsonElement stored) {
-    return stored instanceof JsonPrimitive nanos && nanos.isNumber()
+  public static JsonElement nanosToSeconds(JsonElement storedDuration) {
+    return storedDuration instanceof JsonPrimitive nanos && nanos.isNumber()
         ? new JsonPrimitive(Duration.ofNanos(nanos.getAsLong()).toSeconds())
-        : stored;
+        : storedDuration;
   }
 
   /**
@@ -239,7 +243,7 @@ public record Mount(String table, JsonObject tableEntry) {
    * auth/}.
    */
   public String uuid() {
-    return text("uuid");
+    return textField("uuid");
   }
 
   /**

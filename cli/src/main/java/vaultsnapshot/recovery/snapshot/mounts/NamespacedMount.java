@@ -27,11 +27,13 @@ public record NamespacedMount(String namespace, Mount entry) {
         namespace, (entry.isAuthMethod() ? "sys/" : "sys/mounts/") + entry.path() + "tune");
   }
 
-  /** Returns the path of an item that this mount had while it was at {@code former}'s path. */
-  public FullPath pathOf(FullPath item, NamespacedMount former) {
-    return former.path().contains(item)
-        ? path().resolve(item.text().substring(former.pathText().length()))
-        : item;
+  /**
+   * Returns the path of an item that this mount had while it was at {@code mountBeforeMove}'s path.
+   */
+  public FullPath pathAfterMove(FullPath itemPath, NamespacedMount mountBeforeMove) {
+    return mountBeforeMove.path().contains(itemPath)
+        ? path().resolve(itemPath.text().substring(mountBeforeMove.pathText().length()))
+        : itemPath;
   }
 
   /** Returns the same mount at another path in its namespace. */

@@ -7,12 +7,12 @@ import java.util.regex.Pattern;
 /**
  * The path of an entity or group, such as {@code team/identity/group/name/dev}.
  *
- * @param mount the identity mount's path, with its namespace
+ * @param mountPath the identity mount's path, with its namespace
  * @param kind {@code entity} or {@code group}
  * @param name what follows {@code name/}, which can have slashes anywhere; absent for a path by ID,
  *     or a shorter prefix
  */
-public record IdentityPath(String mount, String kind, Optional<String> name) {
+public record IdentityPath(String mountPath, String kind, Optional<String> name) {
   /** Accepts the repeated slashes of a typed path. */
   private static final Pattern PATH =
       Pattern.compile("(?s)((?:.*?/)??identity/+)(entity|group)/+(?:name/(.*)|.*)");
@@ -24,7 +24,7 @@ public record IdentityPath(String mount, String kind, Optional<String> name) {
             new IdentityPath(parts.group(1), parts.group(2), Optional.ofNullable(parts.group(3))));
   }
 
-  public static Optional<IdentityPath> byName(String path) {
+  public static Optional<IdentityPath> parseIfByName(String path) {
     return parse(path).filter(identity -> identity.name().isPresent());
   }
 }

@@ -15,12 +15,12 @@ public final class PathPrefixes {
    * a/}.
    */
   public static List<String> selfAndParents(String path) {
-    List<String> all = new ArrayList<>(List.of(path));
+    List<String> paths = new ArrayList<>(List.of(path));
     int slash = path.lastIndexOf('/', path.length() - 2);
     while (slash >= 0) {
-      all.add(path.substring(0, slash + 1));
+      paths.add(path.substring(0, slash + 1));
       slash = path.lastIndexOf('/', slash - 1);
     }
-    return all;
+    return paths;
   }
 }

@@ -34,7 +34,7 @@ public record PolicyName(String text) implements Comparable<PolicyName> {
    *
    * @param namespaces the cluster's namespaces, each with a trailing slash
    */
-  public static Optional<FullPath> normalizeIn(FullPath path, Set<String> namespaces) {
+  public static Optional<FullPath> normalizePolicyPath(FullPath path, Set<String> namespaces) {
     String prefix =
         PathPrefixes.selfAndParents(path.text()).stream()
                 .filter(namespaces::contains)

@@ -17,8 +17,8 @@ public record KeyFingerprints(int term, String recoveryKeySha256) {
   public static final KeyFingerprints NONE = new KeyFingerprints(0, "");
 
   /** Returns these facts with those that another storage entry adds. */
-  KeyFingerprints with(String key, byte[] value) {
-    if (key.equals(SealFingerprint.RECOVERY_KEY)) {
+  KeyFingerprints withEntry(String key, byte[] value) {
+    if (key.equals(SealFingerprint.RECOVERY_KEY_PATH)) {
       return new KeyFingerprints(term, Sha256.hex(value));
     }
     // After each rotation, the server encrypts its copy of the root key with the new encryption

@@ -48,19 +48,19 @@ public record Provenance(Proof proof, boolean isAuthentic, boolean hasSameCluste
    * @param cluster a fresh snapshot of that cluster, opened with its seal
    */
   public static Provenance of(OpenSnapshot snapshot, OpenSnapshot cluster) throws IOException {
-    boolean isAuthentic = snapshot.isAuthentic() || clusterSealedChecksums(cluster, snapshot);
-    Optional<String> clusterId = idOf(cluster);
-    boolean hasClusterId = clusterId.isPresent() && clusterId.equals(idOf(snapshot));
+    boolean isAuthentic = snapshot.isAuthentic() || areChecksumsSealedByCluster(cluster, snapshot);
+    Optional<String> clusterId = clusterIdOf(cluster);
+    boolean hasSameClusterId = clusterId.isPresent() && clusterId.equals(clusterIdOf(snapshot));
 
     Proof proof = Proof.NONE;
     if (cluster.keyring().sharesKeyWith(snapshot.keyring())) {
       proof = Proof.ENCRYPTION_KEY;
-    } else if (clusterSealedRootKey(cluster, snapshot)) {
+    } else if (isRootKeySealedByCluster(cluster, snapshot)) {
       proof = Proof.SEAL_KEY;
     } else if (isAuthentic && isCopyOf(cluster, snapshot)) {
       proof = Proof.DERIVED_KEY;
     }
-    return new Provenance(proof, isAuthentic, hasClusterId);
+    return new Provenance(proof, isAuthentic, hasSameClusterId);
   }
 
   public Verdict verdict() {
@@ -90,36 +90,37 @@ public record Provenance(Proof proof, boolean isAuthentic, boolean hasSameCluste
     return hasSameClusterId && verdict() == Verdict.UNRELATED;
   }
 
-  private static boolean clusterSealedChecksums(OpenSnapshot cluster, OpenSnapshot snapshot)
+  private static boolean areChecksumsSealedByCluster(OpenSnapshot cluster, OpenSnapshot snapshot)
       throws IOException {
     return snapshot.authenticity() == Authenticity.TWO_SEAL_KEYS
-        && cluster.sealKeys().opens(snapshot.sealKeys().checksumsSeal());
+        && cluster.sealKeys().canDecryptMessageOf(snapshot.sealKeys().checksumsSeal());
   }
 
-  private static boolean clusterSealedRootKey(OpenSnapshot cluster, OpenSnapshot snapshot)
+  private static boolean isRootKeySealedByCluster(OpenSnapshot cluster, OpenSnapshot snapshot)
       throws IOException {
-    SealKeys claimed = snapshot.sealKeys();
-    Optional<byte[]> rootKeys = cluster.sealKeys().decryptWithTheseKeysOnly(claimed.rootKeySeal());
+    SealKeys snapshotSealKeys = snapshot.sealKeys();
+    Optional<byte[]> rootKeys =
+        cluster.sealKeys().decryptWithTheseKeysOnly(snapshotSealKeys.rootKeySeal());
     if (rootKeys.isEmpty()) {
       return false;
     }
     // A forger can copy the cluster's stored root key, and have a spare key open another keyring.
-    boolean openedKeyring =
-        MessageDigest.isEqual(rootKeys.get(), snapshot.keyMaterial().rootKeys());
+    boolean hasSameRootKeys =
+        MessageDigest.isEqual(rootKeys.get(), snapshot.keyMaterial().rootKeyJson());
     Arrays.fill(rootKeys.get(), (byte) 0);
-    return openedKeyring;
+    return hasSameRootKeys;
   }
 
   private static boolean isCopyOf(OpenSnapshot cluster, OpenSnapshot snapshot) throws IOException {
     // The derivation needs the cluster's ID.
-    return idOf(cluster).isPresent()
-        && cluster.testCopyKeys().holdsDerivedKey(cluster.keyring(), snapshot.keyring());
+    return clusterIdOf(cluster).isPresent()
+        && cluster.testCopyKeys().containsDerivedKey(cluster.keyring(), snapshot.keyring());
   }
 
-  private static Optional<String> idOf(OpenSnapshot snapshot) throws IOException {
+  private static Optional<String> clusterIdOf(OpenSnapshot snapshot) throws IOException {
     try {
       return snapshot.clusterId().filter(id -> !id.isEmpty());
-    } catch (DamagedArchiveException reportedByRecordCheck) {
+    } catch (DamagedArchiveException damagedRecord) {
       return Optional.empty();
     }
   }

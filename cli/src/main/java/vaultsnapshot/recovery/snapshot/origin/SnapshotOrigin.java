@@ -21,29 +21,29 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
  * and version. {@link vaultsnapshot.core.archive.ArchiveVerifier} feeds it the entries.
  */
 public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
-  private static final String ENGINES = "logical/";
+  private static final String ENGINE_STORAGE_PREFIX = "logical/";
 
-  private final Set<String> engineIds = new HashSet<>();
+  private final Set<String> engineUuids = new HashSet<>();
   private final Set<String> coreKeys = new HashSet<>();
   private final Map<String, byte[]> sealEntries = new HashMap<>();
   private final SealLayout sealLayout = new SealLayout();
-  private Set<String> nonVoters = Set.of();
+  private Set<String> nonVoterIds = Set.of();
   private KeyFingerprints keyFingerprints = KeyFingerprints.NONE;
 
   @Override
   public void accept(String key, byte[] value) {
     sealLayout.add(key);
-    keyFingerprints = keyFingerprints.with(key, value);
-    if (key.startsWith(ENGINES)) {
-      int end = key.indexOf('/', ENGINES.length());
-      engineIds.add(key.substring(ENGINES.length(), end < 0 ? key.length() : end));
-    } else if (key.equals(SealedSnapshot.SEAL_CONFIG)
+    keyFingerprints = keyFingerprints.withEntry(key, value);
+    if (key.startsWith(ENGINE_STORAGE_PREFIX)) {
+      int end = key.indexOf('/', ENGINE_STORAGE_PREFIX.length());
+      engineUuids.add(key.substring(ENGINE_STORAGE_PREFIX.length(), end < 0 ? key.length() : end));
+    } else if (key.equals(SealedSnapshot.SEAL_CONFIG_ENTRY)
         || key.equals(SealedSnapshot.ROOT_KEY_ENTRY)) {
       sealEntries.put(key, value);
-    } else if (key.startsWith("core/") || key.equals(ServerVersion.VAULT_POLICY)) {
+    } else if (key.startsWith("core/") || key.equals(ServerVersion.VAULT_POLICY_ENTRY)) {
       coreKeys.add(key);
-    } else if (key.equals(SealedSnapshot.NON_VOTERS)) {
-      nonVoters =
+    } else if (key.equals(SealedSnapshot.NON_VOTERS_ENTRY)) {
+      nonVoterIds =
           Json.parseObject(new String(value, StandardCharsets.UTF_8)).orElse(Json.of()).keySet();
     }
   }
@@ -59,15 +59,16 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
       boolean isPastCore = false;
       while (!isPastCore && reader.next("")) {
         String key = reader.key();
-        if (key.startsWith("core/") || key.equals(SealedSnapshot.NON_VOTERS)) {
+        if (key.startsWith("core/") || key.equals(SealedSnapshot.NON_VOTERS_ENTRY)) {
           origin.accept(key, reader.value());
         } else {
-          isPastCore = origin.sealEntries.containsKey(SealedSnapshot.SEAL_CONFIG);
+          isPastCore = origin.sealEntries.containsKey(SealedSnapshot.SEAL_CONFIG_ENTRY);
         }
       }
       // Policies are near the archive's end, so read that far only to tell Vault 2.0 from OpenBao
       // 2.0.
-      if (ServerVersion.isOpenBao20(origin.coreKeys) && reader.find(ServerVersion.VAULT_POLICY)) {
+      if (ServerVersion.isOpenBaoVersion2Point0(origin.coreKeys)
+          && reader.find(ServerVersion.VAULT_POLICY_ENTRY)) {
         origin.accept(reader.key(), reader.value());
       }
     }
@@ -76,7 +77,7 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
 
   /** Returns the newest version that the cluster ever ran. */
   public ServerVersion newestVersion() {
-    return ServerVersion.newest(coreKeys);
+    return ServerVersion.highestEverRun(coreKeys);
   }
 
   /**
@@ -93,13 +94,13 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
   }
 
   /** Returns the IDs of OpenBao's nodes that must never vote. */
-  public Set<String> nonVoters() {
-    return nonVoters;
+  public Set<String> nonVoterIds() {
+    return nonVoterIds;
   }
 
   /** Returns the UUIDs of the secrets engines that contain data. */
-  public Set<String> engineIds() {
-    return engineIds;
+  public Set<String> engineUuids() {
+    return engineUuids;
   }
 
   /** Returns the seal of the cluster when it wrote the snapshot. */
@@ -107,7 +108,7 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
     if (sealLayout.describeIfUnsupported().isPresent()) {
       return Seal.NOT_FOUND;
     }
-    byte[] configuration = sealEntries.getOrDefault(SealedSnapshot.SEAL_CONFIG, new byte[0]);
+    byte[] configuration = sealEntries.getOrDefault(SealedSnapshot.SEAL_CONFIG_ENTRY, new byte[0]);
     byte[] rootKey = sealEntries.getOrDefault(SealedSnapshot.ROOT_KEY_ENTRY, new byte[0]);
     String type =
         Json.parseObject(new String(configuration, StandardCharsets.UTF_8))

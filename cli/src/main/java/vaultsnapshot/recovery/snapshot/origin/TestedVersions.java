@@ -26,8 +26,8 @@ public final class TestedVersions {
   /** Returns the newest tested version of the same product. */
   public static ServerVersion newestFor(ServerVersion version) {
     return ALL.stream()
-        .filter(tested -> tested.isOpenBao() == version.isOpenBao())
-        .max(Comparator.comparing(tested -> tested.number().orElseThrow()))
+        .filter(testedVersion -> testedVersion.isOpenBao() == version.isOpenBao())
+        .max(Comparator.comparing(testedVersion -> testedVersion.number().orElseThrow()))
         .orElseThrow();
   }
 
@@ -36,14 +36,14 @@ public final class TestedVersions {
    * are ignored.
    */
   public static boolean isNewerThanTested(ServerVersion version) {
-    return newestFor(version).isOlderThan(version.minor());
+    return newestFor(version).isOlderThan(version.withoutPatch());
   }
 
-  private static ServerVersion vault(String minor) {
-    return new ServerVersion(false, Optional.of(Version.parse(minor)));
+  private static ServerVersion vault(String minorVersion) {
+    return new ServerVersion(false, Optional.of(Version.parse(minorVersion)));
   }
 
-  private static ServerVersion openBao(String minor) {
-    return new ServerVersion(true, Optional.of(Version.parse(minor)));
+  private static ServerVersion openBao(String minorVersion) {
+    return new ServerVersion(true, Optional.of(Version.parse(minorVersion)));
   }
 }

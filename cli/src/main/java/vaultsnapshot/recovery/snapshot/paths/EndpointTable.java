@@ -57,24 +57,24 @@ final class EndpointTable {
           row("auth/oci", "login/NAME", "role/$1"),
           row("auth/token", "create/NAME", "roles/$1"));
 
-  private record Row(Pattern mountKinds, Pattern endpoint, String item) {}
+  private record Row(Pattern mountKindPattern, Pattern endpointPattern, String itemTemplate) {}
 
   private EndpointTable() {}
 
   /** Creates a row from regular expressions, in which NAME captures one path segment. */
-  private static Row row(String mountKinds, String endpoint, String item) {
+  private static Row row(String mountKinds, String endpoint, String itemTemplate) {
     return new Row(
         Pattern.compile(mountKinds),
         Pattern.compile(endpoint.replace("NAME", "([^/]+)"), Pattern.DOTALL),
-        item);
+        itemTemplate);
   }
 
   /** Returns the item that an endpoint uses. Both paths are relative to the mount. */
   static Optional<String> itemOf(String mountKind, String endpoint) {
     for (Row row : ROWS) {
-      Matcher match = row.endpoint().matcher(endpoint);
-      if (row.mountKinds().matcher(mountKind).matches() && match.matches()) {
-        return Optional.of(match.replaceFirst(row.item()));
+      Matcher match = row.endpointPattern().matcher(endpoint);
+      if (row.mountKindPattern().matcher(mountKind).matches() && match.matches()) {
+        return Optional.of(match.replaceFirst(row.itemTemplate()));
       }
     }
     return Optional.empty();

@@ -32,17 +32,20 @@ public record PathCorrection(String typedPath, FullPath correctedPath, Kind kind
             isReachableFrom(namespace)
                 ? correctedPath.relativeTo(namespace)
                 : correctedPath.text());
-    String use = (isReachableFrom(namespace) ? "use " : "unset VAULT_NAMESPACE and use ") + path;
+    String instruction =
+        (isReachableFrom(namespace) ? "use " : "unset VAULT_NAMESPACE and use ") + path;
     return switch (kind) {
       case KV_API_PATH, ENDPOINT ->
           "If %s is from a policy or an API request, %s instead."
-              .formatted(Printable.shellWord(typedPath), use);
+              .formatted(Printable.shellWord(typedPath), instruction);
       case URL ->
           "Instead of the URL on %s, %s as the path."
-              .formatted(Printable.escapeLine(VaultUrl.parse(typedPath).orElseThrow().host()), use);
+              .formatted(
+                  Printable.escapeLine(VaultUrl.parse(typedPath).orElseThrow().host()),
+                  instruction);
       case SSH_CA ->
           "OpenBao stores %s as an issuer and a setting, so %s instead."
-              .formatted(Printable.shellWord(typedPath), use);
+              .formatted(Printable.shellWord(typedPath), instruction);
     };
   }
 }

@@ -41,11 +41,11 @@ public final class PathCorrections {
   /**
    * Corrects a path without a snapshot, so the caller must check that no secret has the typed name.
    *
-   * @param engines each KV engine's kind, by its full path
+   * @param kvKindsByPath each KV engine's kind, by its full path
    */
   public static Optional<PathCorrection> correctKvPath(
-      Map<String, String> engines, String namespace, String typed) {
-    return new PathCorrector(engines, namespace, /* openBao= */ false).correct(typed);
+      Map<String, String> kvKindsByPath, String namespace, String typed) {
+    return new PathCorrector(kvKindsByPath, namespace, /* isOpenBao= */ false).correct(typed);
   }
 
   /** Returns whether a path has a policy's wildcard: a + segment or a final *. */
@@ -54,45 +54,50 @@ public final class PathCorrections {
   }
 
   /** Returns the advice for a path at which a command found nothing. */
-  public static Optional<String> advice(OpenSnapshot snapshot, String namespace, String typed)
-      throws IOException {
+  public static Optional<String> correctionAdvice(
+      OpenSnapshot snapshot, String namespace, String typed) throws IOException {
     return findCorrections(snapshot, namespace, List.of(typed)).stream()
         .findFirst()
-        .map(each -> each.advice(namespace));
+        .map(correction -> correction.advice(namespace));
   }
 
   private static List<PathCorrection> findCorrections(
       SnapshotMounts mounts, String namespace, Collection<String> typed) throws IOException {
-    Map<String, String> kinds = new HashMap<>();
-    mounts.all().forEach(mount -> kinds.put(mount.pathText(), ItemTable.kindOf(mount.entry())));
+    Map<String, String> mountKinds = new HashMap<>();
+    mounts
+        .all()
+        .forEach(mount -> mountKinds.put(mount.pathText(), ItemTable.kindOf(mount.entry())));
     PathCorrector corrector =
-        new PathCorrector(kinds, namespace, mounts.namespace("").orElseThrow().isOpenBao());
-    List<PathCorrection> all =
+        new PathCorrector(mountKinds, namespace, mounts.namespace("").orElseThrow().isOpenBao());
+    List<PathCorrection> corrections =
         typed.stream().distinct().flatMap(path -> corrector.correct(path).stream()).toList();
-    Function<PathCorrection, String> asTyped =
-        each -> FullPath.of(namespace, each.typedPath()).asPrefix().text();
-    Set<String> existing =
-        findExisting(mounts, all.stream().map(asTyped).collect(Collectors.toSet()));
-    return all.stream().filter(each -> !existing.contains(asTyped.apply(each))).toList();
+    Function<PathCorrection, String> toTypedPrefix =
+        correction -> FullPath.of(namespace, correction.typedPath()).asPrefix().text();
+    Set<String> prefixesWithItems =
+        findPrefixesWithItems(
+            mounts, corrections.stream().map(toTypedPrefix).collect(Collectors.toSet()));
+    return corrections.stream()
+        .filter(correction -> !prefixesWithItems.contains(toTypedPrefix.apply(correction)))
+        .toList();
   }
 
   /** Returns the prefixes that have an item at or below them, after one pass over their mounts. */
-  private static Set<String> findExisting(SnapshotMounts mounts, Set<String> prefixes)
+  private static Set<String> findPrefixesWithItems(SnapshotMounts mounts, Set<String> prefixes)
       throws IOException {
-    List<String> stores =
+    List<String> storagePrefixes =
         prefixes.stream()
             .flatMap(prefix -> mounts.findMountOf(prefix).stream())
             .flatMap(mount -> mounts.storagePrefixesOf(mount).stream())
             .distinct()
             .toList();
-    Set<String> existing = new HashSet<>();
+    Set<String> prefixesWithItems = new HashSet<>();
     ItemPaths.scan(
         mounts.snapshot(),
-        stores,
+        storagePrefixes,
         (path, _) ->
             PathPrefixes.selfAndParents(path + "/").stream()
                 .filter(prefixes::contains)
-                .forEach(existing::add));
-    return existing;
+                .forEach(prefixesWithItems::add));
+    return prefixesWithItems;
   }
 }

@@ -19,11 +19,11 @@ import vaultsnapshot.recovery.snapshot.paths.PathCorrection.Kind;
  * @param mountKinds each mount's kind, such as {@code KV v2} or {@code auth/ldap}, by its full path
  * @param namespace the namespace in which the user types paths
  */
-record PathCorrector(Map<String, String> mountKinds, String namespace, boolean openBao) {
+record PathCorrector(Map<String, String> mountKinds, String namespace, boolean isOpenBao) {
   private static final Pattern API_ROOT = Pattern.compile("/v1(?=/.)");
 
   /** The request with which {@code vault kv} finds a secret's mount. Its errors quote that URL. */
-  private static final String PREFLIGHT = "internal/ui/mounts/";
+  private static final String MOUNT_LOOKUP_PREFIX = "internal/ui/mounts/";
 
   // A gateway can add a prefix.
   private static final Pattern ENGINE_PAGE =
@@ -42,84 +42,90 @@ record PathCorrector(Map<String, String> mountKinds, String namespace, boolean o
   }
 
   /** Returns what a typed path means, or empty if it has no other known meaning. */
-  Optional<PathCorrection> correct(String typed) {
-    Optional<VaultUrl> url = VaultUrl.parse(typed);
+  Optional<PathCorrection> correct(String typedPath) {
+    Optional<VaultUrl> url = VaultUrl.parse(typedPath);
     if (url.isPresent()) {
-      return (url.get().isPage() ? ofPage(url.get()) : ofApiUrl(url.get()))
-          .map(meant -> new PathCorrection(typed, new FullPath(meant), Kind.URL));
+      return (url.get().isUiPage() ? pathFromUiUrl(url.get()) : pathFromApiUrl(url.get()))
+          .map(intendedPath -> new PathCorrection(typedPath, new FullPath(intendedPath), Kind.URL));
     }
-    String path = FullPath.namespacePrefix(namespace) + typed;
-    String mount = mountOf(path);
+    String path = FullPath.namespacePrefix(namespace) + typedPath;
+    String mount = mountPathOf(path);
     String name = path.substring(mount.length());
-    if (openBao && kindOf(mount).equals("ssh") && name.equals("config/ca")) {
-      return Optional.of(new PathCorrection(typed, new FullPath(mount), Kind.SSH_CA));
+    if (isOpenBao && kindOf(mount).equals("ssh") && name.equals("config/ca")) {
+      return Optional.of(new PathCorrection(typedPath, new FullPath(mount), Kind.SSH_CA));
     }
     // Access logs have a URL's path without its host.
     String item =
-        mount.isEmpty() && typed.startsWith("v1/")
-            ? VaultUrl.parse("https://host/" + typed).flatMap(this::ofApiUrl).orElse(path)
-            : itemOf(path);
+        mount.isEmpty() && typedPath.startsWith("v1/")
+            ? VaultUrl.parse("https://host/" + typedPath).flatMap(this::pathFromApiUrl).orElse(path)
+            : itemPathOf(path);
     // Only a final /* has an equivalent. A + segment or a partial name can match unrelated paths.
-    String meant = item.replaceFirst("/\\*\\z", "/");
-    boolean isKvApiPath = meant.equals(mount + name.replaceFirst("^(data|metadata)/", ""));
-    return meant.equals(path) || PathCorrections.hasWildcard(meant)
+    String intendedPath = item.replaceFirst("/\\*\\z", "/");
+    boolean isKvApiPath = intendedPath.equals(mount + name.replaceFirst("^(data|metadata)/", ""));
+    return intendedPath.equals(path) || PathCorrections.hasWildcard(intendedPath)
         ? Optional.empty()
         : Optional.of(
             new PathCorrection(
-                typed, new FullPath(meant), isKvApiPath ? Kind.KV_API_PATH : Kind.ENDPOINT));
+                typedPath,
+                new FullPath(intendedPath),
+                isKvApiPath ? Kind.KV_API_PATH : Kind.ENDPOINT));
   }
 
-  private Optional<String> ofApiUrl(VaultUrl url) {
+  private Optional<String> pathFromApiUrl(VaultUrl url) {
     String prefix = FullPath.namespacePrefix(namespace);
-    List<String> readings =
+    List<String> candidatePaths =
         API_ROOT
-            .matcher(url.path())
+            .matcher(url.encodedPath())
             .results()
-            .map(root -> VaultUrl.decode(url.path().substring(root.end() + 1)))
-            .map(path -> url.lists() && !path.endsWith("/") ? path + "/" : path)
+            .map(root -> VaultUrl.decode(url.encodedPath().substring(root.end() + 1)))
+            .map(path -> url.isListRequest() && !path.endsWith("/") ? path + "/" : path)
             // A client sends its namespace either in the path or in a header.
             .map(path ->
-                path.startsWith(prefix) && mountOf(prefix + path).isEmpty() ? path : prefix + path)
+                path.startsWith(prefix) && mountPathOf(prefix + path).isEmpty()
+                    ? path
+                    : prefix + path)
             .toList();
     // A gateway's prefix can contain /v1/ too.
     return Stream.concat(
-            readings.stream()
-                .filter(path -> !url.path().startsWith("/v1/") && !mountOf(path).isEmpty()),
-            readings.stream())
+            candidatePaths.stream()
+                .filter(
+                    path -> !url.encodedPath().startsWith("/v1/") && !mountPathOf(path).isEmpty()),
+            candidatePaths.stream())
         .findFirst()
-        .map(this::itemOf);
+        .map(this::itemPathOf);
   }
 
-  private Optional<String> ofPage(VaultUrl url) {
-    Matcher engine = ENGINE_PAGE.matcher(url.path());
-    if (!engine.matches()) {
+  private Optional<String> pathFromUiUrl(VaultUrl url) {
+    Matcher pageMatch = ENGINE_PAGE.matcher(url.encodedPath());
+    if (!pageMatch.matches()) {
       return Optional.empty();
     }
     FullPath mount =
-        FullPath.of(url.namespace(), VaultUrl.decode(engine.group("mount"))).asPrefix();
+        FullPath.of(url.namespace(), VaultUrl.decode(pageMatch.group("mount"))).asPrefix();
     // Other engines have pages with the same names. An unknown mount may be a disabled KV engine.
     if (!Set.of(Mount.KV_V1, Mount.KV_V2, "").contains(kindOf(mount.text()))) {
       return Optional.empty();
     }
-    return capture(PREFIX_PAGES, engine.group("page"))
+    return decodeFirstMatch(PREFIX_PAGES, pageMatch.group("page"))
         .map(prefix -> mount.resolve(prefix).asPrefix())
-        .or(() -> capture(SECRET_PAGES, engine.group("page")).map(mount::resolve))
+        .or(() -> decodeFirstMatch(SECRET_PAGES, pageMatch.group("page")).map(mount::resolve))
         .map(FullPath::text);
   }
 
-  private static Optional<String> capture(List<Pattern> patterns, String encoded) {
+  private static Optional<String> decodeFirstMatch(List<Pattern> patterns, String encodedPage) {
     return patterns.stream()
-        .map(pattern -> pattern.matcher(encoded))
+        .map(pattern -> pattern.matcher(encodedPage))
         .filter(Matcher::matches)
         .findFirst()
         .map(match -> VaultUrl.decode(match.group(1)));
   }
 
-  private String itemOf(String path) {
-    String mount = mountOf(path);
-    if (kindOf(mount).equals("system") && path.startsWith(mount + PREFLIGHT)) {
+  private String itemPathOf(String path) {
+    String mount = mountPathOf(path);
+    if (kindOf(mount).equals("system") && path.startsWith(mount + MOUNT_LOOKUP_PREFIX)) {
       String secret =
-          mount.replaceFirst("sys/$", "") + path.substring(mount.length() + PREFLIGHT.length());
+          mount.replaceFirst("sys/$", "")
+              + path.substring(mount.length() + MOUNT_LOOKUP_PREFIX.length());
       return mountKinds.containsKey(secret + "/") ? secret + "/" : secret;
     }
     return EndpointTable.itemOf(kindOf(mount), path.substring(mount.length()))
@@ -128,7 +134,7 @@ record PathCorrector(Map<String, String> mountKinds, String namespace, boolean o
   }
 
   /** Returns the path of the mount that contains a path, or an empty string. */
-  private String mountOf(String path) {
+  private String mountPathOf(String path) {
     return PathPrefixes.selfAndParents(path).stream()
         .filter(mountKinds::containsKey)
         .findFirst()

@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
 /**
  * A URL that a user has typed in place of a path. It is only text: its host is never contacted.
  *
- * @param path the still encoded path, with its leading slash
+ * @param encodedPath the still encoded path, with its leading slash
  * @param namespace the UI's {@code namespace} parameter; empty for the root namespace
- * @param lists whether the query makes it a LIST request
+ * @param isListRequest whether the query makes it a LIST request
  */
-public record VaultUrl(String host, String path, String namespace, boolean lists) {
+public record VaultUrl(String host, String encodedPath, String namespace, boolean isListRequest) {
   /** Accepts one slash after the scheme, because the CLI merges the repeated slashes of a path. */
   private static final Pattern URL =
       Pattern.compile(
@@ -22,8 +22,8 @@ public record VaultUrl(String host, String path, String namespace, boolean lists
 
   private static final Pattern NAMESPACE = Pattern.compile("[?&]namespace=([^&]*)");
 
-  public static Optional<VaultUrl> parse(String typed) {
-    Matcher url = URL.matcher(typed.strip());
+  public static Optional<VaultUrl> parse(String typedText) {
+    Matcher url = URL.matcher(typedText.strip());
     if (!url.matches()) {
       return Optional.empty();
     }
@@ -38,8 +38,8 @@ public record VaultUrl(String host, String path, String namespace, boolean lists
   }
 
   /** Returns whether this is a page of the web UI. A secret's name can look like one. */
-  boolean isPage() {
-    return path.replaceFirst("(?s)/v1/.*", "").contains("/ui/vault/");
+  boolean isUiPage() {
+    return encodedPath.replaceFirst("(?s)/v1/.*", "").contains("/ui/vault/");
   }
 
   /** Decodes percent escapes. As in a browser's address bar, a lone % and a + are literal. */

@@ -19,16 +19,16 @@ public final class ListingRules {
 
   private ListingRules() {}
 
-  private record Rule(List<String> segments, boolean lists, boolean denies) {
+  private record Rule(List<String> segments, boolean grantsList, boolean isDeny) {
     /** Returns whether the rule matches the path of a LIST request only with its trailing slash. */
-    boolean needsSlash() {
+    boolean matchesOnlyWithSlash() {
       return segments.size() > 1 && segments.getLast().matches("[*+]?");
     }
 
     /**
      * Returns whether the rule matches the path of a LIST request only without its trailing slash.
      */
-    boolean refusesSlash() {
+    boolean matchesOnlyWithoutSlash() {
       return !segments.getLast().matches("|.*\\*");
     }
 
@@ -42,20 +42,20 @@ public final class ListingRules {
         return false;
       }
       for (int i = 0; i < segments.size(); i++) {
-        String own = segments.get(i);
+        String ruleSegment = segments.get(i);
         String other = path.get(i);
-        boolean same =
-            own.endsWith("*")
-                ? other.startsWith(own.substring(0, own.length() - 1))
-                : other.equals(own);
-        if (!same && !isAny(own) && !isAny(other)) {
+        boolean isMatch =
+            ruleSegment.endsWith("*")
+                ? other.startsWith(ruleSegment.substring(0, ruleSegment.length() - 1))
+                : other.equals(ruleSegment);
+        if (!isMatch && !matchesAnySegment(ruleSegment) && !matchesAnySegment(other)) {
           return false;
         }
       }
       return true;
     }
 
-    private static boolean isAny(String segment) {
+    private static boolean matchesAnySegment(String segment) {
       return segment.equals("+") || segment.contains("{{");
     }
   }
@@ -64,49 +64,54 @@ public final class ListingRules {
    * Returns whether the policy may allow a LIST request in one product that the other product
    * denies.
    *
-   * @param openBao true to look for requests that only OpenBao allows, false for only Vault
+   * @param targetIsOpenBao true to look for requests that only OpenBao allows, false for only Vault
    */
-  public static boolean allowMoreIn(boolean openBao, PolicyText policy) {
-    List<Rule> rules = withWildcards(policy);
+  public static boolean mayAllowMoreIn(boolean targetIsOpenBao, PolicyText policy) {
+    List<Rule> rules = wildcardRulesOf(policy);
     return rules.size() > MAX_RULES
-        || rules.stream().anyMatch(rule -> allowsMoreIn(openBao, rule, rules));
+        || rules.stream().anyMatch(rule -> ruleMayAllowMoreIn(targetIsOpenBao, rule, rules));
   }
 
-  private static boolean allowsMoreIn(boolean openBao, Rule rule, List<Rule> all) {
+  private static boolean ruleMayAllowMoreIn(
+      boolean targetIsOpenBao, Rule rule, List<Rule> allRules) {
     List<String> path = rule.segments();
-    List<String> withoutSlash = path.subList(0, path.size() - 1);
-    List<String> withSlash = new ArrayList<>(path);
-    withSlash.add("");
-    return (rule.needsSlash() && mayWidenAccess(rule, openBao, withoutSlash, all))
-        || (rule.refusesSlash() && mayWidenAccess(rule, !openBao, withSlash, all));
+    List<String> pathWithoutSlash = path.subList(0, path.size() - 1);
+    List<String> pathWithSlash = new ArrayList<>(path);
+    pathWithSlash.add("");
+    return (rule.matchesOnlyWithSlash()
+            && mayWidenAccess(rule, targetIsOpenBao, pathWithoutSlash, allRules))
+        || (rule.matchesOnlyWithoutSlash()
+            && mayWidenAccess(rule, !targetIsOpenBao, pathWithSlash, allRules));
   }
 
   /**
    * Returns whether the target product may allow a LIST request that the source product denies,
    * because only one of them applies this rule to the request.
    *
-   * @param wins true if the target product matches this rule first, false if the source product
-   *     does
-   * @param otherForm the segments of the request's path in the form, with or without the trailing
-   *     slash, that this rule doesn't match
+   * @param appliesInTarget true if the target product matches this rule first, false if the source
+   *     product does
+   * @param unmatchedPath the segments of the request's path in the form, with or without the
+   *     trailing slash, that this rule doesn't match
    */
   private static boolean mayWidenAccess(
-      Rule rule, boolean wins, List<String> otherForm, List<Rule> all) {
+      Rule rule, boolean appliesInTarget, List<String> unmatchedPath, List<Rule> allRules) {
     // If only the source product applies a deny rule, always report the policy. The rule that then
     // allows the request in the target is often in another of the token's policies.
-    return (!wins && rule.denies())
-        || (rule.lists() == wins
-            && all.stream().anyMatch(other -> other.lists() != wins && other.canMatch(otherForm)));
+    return (!appliesInTarget && rule.isDeny())
+        || (rule.grantsList() == appliesInTarget
+            && allRules.stream()
+                .anyMatch(other ->
+                    other.grantsList() != appliesInTarget && other.canMatch(unmatchedPath)));
   }
 
-  private static List<Rule> withWildcards(PolicyText policy) {
+  private static List<Rule> wildcardRulesOf(PolicyText policy) {
     return PathRule.allIn(policy).stream()
         .filter(rule -> rule.path().endsWith("*") || rule.path().contains("+"))
         .map(rule ->
             new Rule(
                 List.of(rule.path().split("/", -1)),
-                !rule.body().denies() && rule.body().grants("list"),
-                rule.body().denies()))
+                !rule.body().hasDeny() && rule.body().grants("list"),
+                rule.body().hasDeny()))
         .toList();
   }
 }

@@ -11,24 +11,29 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  *
  * @param mountPath the mount's path, including its namespace, such as {@code team/transit/}
  * @param storagePrefix the mount's storage prefix
- * @param name the entry's storage key relative to that prefix, such as {@code policy/payments}
+ * @param relativeKey the entry's storage key relative to that prefix, such as {@code
+ *     policy/payments}
  */
 public record MountEntry(
-    Mount mount, String mountPath, String storagePrefix, String name, LazyContent<byte[]> content) {
+    Mount mount,
+    String mountPath,
+    String storagePrefix,
+    String relativeKey,
+    LazyContent<byte[]> content) {
   public JsonObject json() throws IOException {
-    return StoredJson.parse(key(), content.read());
+    return StoredJson.parse(storageKey(), content.read());
   }
 
-  public String key() {
-    return storagePrefix + name;
+  public String storageKey() {
+    return storagePrefix + relativeKey;
   }
 
   /**
    * Returns whether the entry's mount has this type, and the entry's storage key, relative to the
    * mount, begins with the prefix.
    */
-  public boolean is(String type, String prefix) {
-    return name.startsWith(prefix) && mount.typeWithoutNsPrefix().equals(type);
+  public boolean hasTypeAndPrefix(String type, String prefix) {
+    return relativeKey.startsWith(prefix) && mount.typeWithoutNsPrefix().equals(type);
   }
 
   /**
@@ -36,7 +41,7 @@ public record MountEntry(
    * of its name. With {@code keys/}, the entry {@code policy/payments} becomes {@code
    * transit/keys/payments}.
    */
-  public String pathIn(String apiPrefix) {
-    return mountPath + apiPrefix + name.substring(name.indexOf('/') + 1);
+  public String apiPathUnder(String apiPrefix) {
+    return mountPath + apiPrefix + relativeKey.substring(relativeKey.indexOf('/') + 1);
   }
 }

@@ -14,17 +14,18 @@ import java.util.regex.Pattern;
  * Reads the blocks with which an ACL policy restricts a request's parameters, in HCL or JSON. For
  * example: <code>allowed_parameters = { "ttl" = ["1h"], "*" = [] }</code>.
  *
- * @param rules a policy or the body of one of its rules, without comments
+ * @param policyText a policy or the body of one of its rules, without comments
  */
-record ParameterBlocks(String rules) {
-  static final String ALLOWED = "allowed_parameters";
-  static final String DENIED = "denied_parameters";
+record ParameterBlocks(String policyText) {
+  static final String ALLOWED_PARAMETERS = "allowed_parameters";
+  static final String DENIED_PARAMETERS = "denied_parameters";
 
-  private static final String STRING = PolicyText.STRING;
-  private static final String WORD = "[\\w-]++";
+  private static final String QUOTED_STRING_REGEX = PolicyText.QUOTED_STRING_REGEX;
+  private static final String WORD_REGEX = "[\\w-]++";
 
   /** Matches a string, a word, whitespace, or any other single character. */
-  private static final Pattern TOKEN = Pattern.compile(STRING + "|" + WORD + "|\\s++|(?s:.)");
+  private static final Pattern TOKEN =
+      Pattern.compile(QUOTED_STRING_REGEX + "|" + WORD_REGEX + "|\\s++|(?s:.)");
 
   private static final Set<String> OPENING_BRACKETS = Set.of("[", "{");
   private static final Set<String> CLOSING_BRACKETS = Set.of("]", "}");
@@ -35,50 +36,52 @@ record ParameterBlocks(String rules) {
 
   /** Matches a whole word or string, and the sign after it if it is a parameter's name. */
   private static final Pattern NAME_OR_VALUE =
-      Pattern.compile("(?<text>" + STRING + "|" + WORD + ")\\s*(?<sign>[=:])?");
+      Pattern.compile("(?<text>" + QUOTED_STRING_REGEX + "|" + WORD_REGEX + ")\\s*(?<sign>[=:])?");
 
   /**
    * Returns whether the blocks accept these parameters, whatever their values. A block that can't
    * be read counts as a restriction.
    */
-  boolean acceptAnyValuesOf(Set<String> sent) {
-    if (sent.isEmpty()) {
+  boolean allowsAnyValuesFor(Set<String> sentParameters) {
+    if (sentParameters.isEmpty()) {
       return true;
     }
-    Optional<Set<String>> denied = namesIn(DENIED);
-    Optional<Set<String>> allowed = namesIn(ALLOWED);
-    if (denied.isEmpty() || allowed.isEmpty()) {
+    Optional<Set<String>> deniedNames = parameterNamesIn(DENIED_PARAMETERS);
+    Optional<Set<String>> allowedNames = parameterNamesIn(ALLOWED_PARAMETERS);
+    if (deniedNames.isEmpty() || allowedNames.isEmpty()) {
       return false;
     }
-    return deniesNone(denied.get(), sent) && allowsAll(allowed.get(), sent);
+    return deniesNone(deniedNames.get(), sentParameters)
+        && allowsAll(allowedNames.get(), sentParameters);
   }
 
-  private static boolean deniesNone(Set<String> denied, Set<String> sent) {
-    return !denied.contains("*") && Collections.disjoint(denied, sent);
+  private static boolean deniesNone(Set<String> deniedNames, Set<String> sentParameters) {
+    return !deniedNames.contains("*") && Collections.disjoint(deniedNames, sentParameters);
   }
 
   /** A parameter that is listed by name may be limited to some values, even beside {@code *}. */
-  private static boolean allowsAll(Set<String> allowed, Set<String> sent) {
-    return allowed.isEmpty() || (allowed.contains("*") && Collections.disjoint(allowed, sent));
+  private static boolean allowsAll(Set<String> allowedNames, Set<String> sentParameters) {
+    return allowedNames.isEmpty()
+        || (allowedNames.contains("*") && Collections.disjoint(allowedNames, sentParameters));
   }
 
   /**
    * Returns the parameters' names in a block, or empty unless it is one flat object. The server
    * ignores the case of both the block's and the parameters' names.
    */
-  private Optional<Set<String>> namesIn(String block) {
-    String upToNextBrace = "(?<content>(?:" + STRING + "|[^{}\"])*+)";
+  private Optional<Set<String>> parameterNamesIn(String blockName) {
+    String upToNextBrace = "(?<content>(?:" + QUOTED_STRING_REGEX + "|[^{}\"])*+)";
     String endWithoutSecondObject = "(?<end>}(?!\\s*,\\s*\\{))?";
-    Matcher blocks =
-        Pattern.compile(openingRegex(block) + upToNextBrace + endWithoutSecondObject)
-            .matcher(rules.toLowerCase(Locale.ROOT));
+    Matcher blockMatcher =
+        Pattern.compile(openingRegex(blockName) + upToNextBrace + endWithoutSecondObject)
+            .matcher(policyText.toLowerCase(Locale.ROOT));
 
     Set<String> names = new HashSet<>();
-    while (blocks.find()) {
-      if (blocks.group("end") == null) {
+    while (blockMatcher.find()) {
+      if (blockMatcher.group("end") == null) {
         return Optional.empty();
       }
-      Matcher word = NAME_OR_VALUE.matcher(blocks.group("content"));
+      Matcher word = NAME_OR_VALUE.matcher(blockMatcher.group("content"));
       while (word.find()) {
         if (word.group("sign") != null) {
           names.add(word.group("text").replace("\"", ""));
@@ -92,21 +95,22 @@ record ParameterBlocks(String rules) {
    * Returns whether a block has a parameter with a non-empty list of values. An empty list means
    * all values, in both products.
    */
-  boolean listsValuesIn(String block) {
+  boolean hasValueListIn(String blockName) {
     String emptyList = "\\[\\s*]";
-    String upToListWithValues = "(?:" + STRING + "|[^}\"\\[]|" + emptyList + ")*+\\[";
-    return Pattern.compile(openingRegex(block) + upToListWithValues).matcher(rules).find();
+    String upToListWithValues = "(?:" + QUOTED_STRING_REGEX + "|[^}\"\\[]|" + emptyList + ")*+\\[";
+    return Pattern.compile(openingRegex(blockName) + upToListWithValues).matcher(policyText).find();
   }
 
   /**
    * Returns the rules without the content of the blocks, which names a request's fields and values
    * rather than settings and capabilities.
    */
-  String rulesWithoutContent() {
-    StringBuilder kept = new StringBuilder();
-    String previous = "";
+  String textWithoutBlockContents() {
+    StringBuilder keptText = new StringBuilder();
+    String previousToken = "";
     boolean followsBlockName = false;
-    Iterator<String> tokens = TOKEN.matcher(rules).results().map(MatchResult::group).iterator();
+    Iterator<String> tokens =
+        TOKEN.matcher(policyText).results().map(MatchResult::group).iterator();
     while (tokens.hasNext()) {
       String token = tokens.next();
       if (followsBlockName && OPENING_BRACKETS.contains(token)) {
@@ -114,14 +118,14 @@ record ParameterBlocks(String rules) {
         followsBlockName = false;
         continue;
       }
-      kept.append(token);
+      keptText.append(token);
       if (!token.isBlank() && !ASSIGNMENT_SIGNS.contains(token)) {
         // In path "allowed_parameters" { ... }, the name is only a path.
-        followsBlockName = BLOCK_NAME.matcher(token).matches() && !previous.equals("path");
-        previous = token;
+        followsBlockName = BLOCK_NAME.matcher(token).matches() && !previousToken.equals("path");
+        previousToken = token;
       }
     }
-    return kept.toString();
+    return keptText.toString();
   }
 
   private static void skipPastClosingBracket(Iterator<String> tokens) {
@@ -137,11 +141,11 @@ record ParameterBlocks(String rules) {
   }
 
   /** Returns a regex for any block's name and all that follows it, up to its opening brace. */
-  static String openingRegex(String block) {
+  static String openingRegex(String blockName) {
     String notInLongerName = "(?<![\\w/-])";
     String notAsPath = "(?<!path \")";
     // JSON quotes the name, and may wrap the object in a list. HCL may omit the sign.
     String upToBrace = "\"?\\s*[=:]?\\s*\\[?\\s*\\{";
-    return notInLongerName + notAsPath + block + upToBrace;
+    return notInLongerName + notAsPath + blockName + upToBrace;
   }
 }

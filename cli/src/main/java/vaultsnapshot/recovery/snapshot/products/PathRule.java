@@ -19,13 +19,13 @@ record PathRule(String path, PolicyText body) {
    * Matches the quoted path that begins a rule, in HCL or JSON. It excludes blocks such as {@code
    * allowed_parameters}, whose names are quoted too in JSON, and values that start with a template.
    */
-  private static final Pattern PATH =
+  private static final Pattern QUOTED_PATH =
       Pattern.compile(
           "\"(?!(?i:\\w+_parameters|control_group)\")([^\"\\n]*+)\"\\s*+[=:]?\\s*+\\[?\\s*+\\{(?!\\{)");
 
   /** The order in which the server ranks the rules with wildcards that match one request. */
   static final Comparator<PathRule> PRIORITY =
-      Comparator.comparingInt(PathRule::firstWildcard)
+      Comparator.comparingInt(PathRule::firstWildcardIndex)
           .thenComparing(rule -> !rule.isPrefix())
           .thenComparingInt(rule -> -Collections.frequency(rule.segments(), "+"))
           .thenComparingInt(rule -> rule.path().length())
@@ -33,24 +33,24 @@ record PathRule(String path, PolicyText body) {
 
   static List<PathRule> allIn(PolicyText policy) {
     String text = policy.rules();
-    List<MatchResult> paths = PATH.matcher(text).results().toList();
+    List<MatchResult> pathMatches = QUOTED_PATH.matcher(text).results().toList();
     List<PathRule> rules = new ArrayList<>();
-    for (int i = 0; i < paths.size(); i++) {
-      int end = i + 1 < paths.size() ? paths.get(i + 1).start() : text.length();
+    for (int i = 0; i < pathMatches.size(); i++) {
+      int end = i + 1 < pathMatches.size() ? pathMatches.get(i + 1).start() : text.length();
       rules.add(
           new PathRule(
-              paths.get(i).group(1).replaceFirst("^/", ""),
-              new PolicyText(text.substring(paths.get(i).end(), end))));
+              pathMatches.get(i).group(1).replaceFirst("^/", ""),
+              new PolicyText(text.substring(pathMatches.get(i).end(), end))));
     }
     return rules;
   }
 
-  boolean matches(String request) {
+  boolean matches(String requestPath) {
     String pattern =
         segments().stream()
             .map(segment -> segment.equals("+") ? "[^/]*" : Pattern.quote(segment))
             .collect(Collectors.joining("/"));
-    return request.matches(isPrefix() ? pattern + ".*" : pattern);
+    return requestPath.matches(isPrefix() ? pattern + ".*" : pattern);
   }
 
   private boolean isPrefix() {
@@ -61,7 +61,7 @@ record PathRule(String path, PolicyText body) {
     return List.of(path.substring(0, path.length() - (isPrefix() ? 1 : 0)).split("/", -1));
   }
 
-  private int firstWildcard() {
+  private int firstWildcardIndex() {
     return path.contains("+") ? path.indexOf('+') : path.length() - 1;
   }
 }

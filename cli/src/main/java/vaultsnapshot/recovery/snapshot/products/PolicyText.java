@@ -17,10 +17,10 @@ import vaultsnapshot.core.text.Json;
  */
 public record PolicyText(String rules) {
   /** A regex for a quoted string. */
-  static final String STRING = "\"(?:\\\\.|[^\"\\\\])*+\"";
+  static final String QUOTED_STRING_REGEX = "\"(?:\\\\.|[^\"\\\\])*+\"";
 
   private static final Pattern STRING_OR_COMMENT =
-      Pattern.compile("(" + STRING + ")|#.*|//.*|(?s:/\\*.*?\\*/)");
+      Pattern.compile("(" + QUOTED_STRING_REGEX + ")|#.*|//.*|(?s:/\\*.*?\\*/)");
 
   /**
    * Matches the policy capabilities and settings that only Vault knows. A server rejects all
@@ -36,69 +36,69 @@ public record PolicyText(String rules) {
    * Matches the templated paths that every {@code default} policy has, which let a token read its
    * own entity.
    */
-  private static final Pattern OWN_ENTITY =
+  private static final Pattern DEFAULT_ENTITY_PATH =
       Pattern.compile("\"identity/entity/(id|name)/\\{\\{identity\\.entity\\.\\1}}\"");
 
   private static final Pattern IDENTITY_TEMPLATE = Pattern.compile("\\{\\{\\s*identity\\.");
 
   /** Matches the settings that ask more of a request, such as {@code min_wrapping_ttl = "1m"}. */
-  private static final Pattern CONDITION =
+  private static final Pattern CONDITION_SETTING =
       Pattern.compile("(?i)\\b((min|max)_wrapping_ttl|control_group|mfa_methods)\"?\\s*[=:{]");
 
   /** Doesn't match an empty list, which generated policies often have. */
-  private static final Pattern REQUIRES_PARAMETERS =
+  private static final Pattern REQUIRED_PARAMETERS_PATTERN =
       Pattern.compile("(?i)\\brequired_parameters\"?\\s*[=:{](?!\\s*\\[\\s*])");
 
-  private static final Pattern DENIES = capability("deny", "deny");
+  private static final Pattern DENY_PATTERN = capabilityPattern("deny", "deny");
 
-  private static final Map<String, Pattern> GRANTS =
+  private static final Map<String, Pattern> CAPABILITY_PATTERNS =
       Map.of(
-          "read", capability("read", "read|write|sudo"),
-          "list", capability("list", "read|write|sudo"),
-          "update", capability("update", "write|sudo"),
-          "delete", capability("delete", "write|sudo"));
+          "read", capabilityPattern("read", "read|write|sudo"),
+          "list", capabilityPattern("list", "read|write|sudo"),
+          "update", capabilityPattern("update", "write|sudo"),
+          "delete", capabilityPattern("delete", "write|sudo"));
 
   public PolicyText {
     rules = STRING_OR_COMMENT.matcher(rules).replaceAll("$1");
   }
 
-  public static PolicyText of(JsonObject stored) {
-    return new PolicyText(Json.text(stored, "Raw").orElse(""));
+  public static PolicyText of(JsonObject storedPolicy) {
+    return new PolicyText(Json.text(storedPolicy, "Raw").orElse(""));
   }
 
   /** Returns whether any rule has the capability {@code deny}. */
-  public boolean denies() {
-    return DENIES.matcher(rules).find();
+  public boolean hasDeny() {
+    return DENY_PATTERN.matcher(rules).find();
   }
 
   /**
    * Returns whether a rule with this body can refuse a request although it has the request's
    * capability.
    *
-   * @param sent the names of the parameters that the request may send
+   * @param sentParameters the names of the parameters that the request may send
    */
-  boolean hasConditionsFor(Set<String> sent) {
-    return !parameters().acceptAnyValuesOf(sent)
-        || REQUIRES_PARAMETERS.matcher(rules).find()
-        || CONDITION.matcher(rules).find();
+  boolean hasConditionsFor(Set<String> sentParameters) {
+    return !parameterBlocks().allowsAnyValuesFor(sentParameters)
+        || REQUIRED_PARAMETERS_PATTERN.matcher(rules).find()
+        || CONDITION_SETTING.matcher(rules).find();
   }
 
   /** Returns whether any rule has {@code read}, {@code list}, {@code update} or {@code delete}. */
   boolean grants(String capability) {
-    return Objects.requireNonNull(GRANTS.get(capability)).matcher(rules).find();
+    return Objects.requireNonNull(CAPABILITY_PATTERNS.get(capability)).matcher(rules).find();
   }
 
   /**
    * Returns a pattern that finds a capability in the body of a policy rule. The server ignores the
    * case of a setting's name, but not of its values.
    *
-   * @param olderValues a regex for the values that imply the capability in the older syntax {@code
-   *     policy = "read"}, which both products still accept
+   * @param legacyValuesRegex a regex for the values that imply the capability in the older syntax
+   *     {@code policy = "read"}, which both products still accept
    */
-  private static Pattern capability(String name, String olderValues) {
+  private static Pattern capabilityPattern(String name, String legacyValuesRegex) {
     return Pattern.compile(
         "(?i:capabilities)\"?\\s*[=:]\\s*\\[[^\\]]*\"%s\"|(?i:policy)\"?\\s*[=:]\\s*\"(%s)\""
-            .formatted(name, olderValues));
+            .formatted(name, legacyValuesRegex));
   }
 
   /**
@@ -111,18 +111,18 @@ public record PolicyText(String rules) {
   }
 
   /** Returns the capabilities and settings in this policy that OpenBao doesn't support. */
-  public List<String> unknownToOpenBao() {
+  public List<String> keywordsUnknownToOpenBao() {
     return findKeywords(VAULT_ONLY_KEYWORDS);
   }
 
   /** Returns the capabilities and settings in this policy that Vault doesn't support. */
-  public List<String> unknownToVault() {
+  public List<String> keywordsUnknownToVault() {
     return findKeywords(OPENBAO_ONLY_KEYWORDS);
   }
 
   private List<String> findKeywords(Pattern keywords) {
     return keywords
-        .matcher(parameters().rulesWithoutContent())
+        .matcher(parameterBlocks().textWithoutBlockContents())
         .results()
         .map(keyword -> keyword.group().replaceAll("\\W", ""))
         .toList();
@@ -131,26 +131,26 @@ public record PolicyText(String rules) {
   /** Returns whether there is a block with this name, such as {@code control_group}. */
   boolean hasBlock(String block) {
     Pattern opening = Pattern.compile(ParameterBlocks.openingRegex(block));
-    return opening.matcher(parameters().rulesWithoutContent()).find();
+    return opening.matcher(parameterBlocks().textWithoutBlockContents()).find();
   }
 
   boolean hasTemplate() {
-    return IDENTITY_TEMPLATE.matcher(OWN_ENTITY.matcher(rules).replaceAll("")).find();
+    return IDENTITY_TEMPLATE.matcher(DEFAULT_ENTITY_PATH.matcher(rules).replaceAll("")).find();
   }
 
   /**
    * Returns whether {@code denied_parameters} names specific values. If a client sends a list,
    * Vault checks each element against those values, while OpenBao compares only the whole list.
    */
-  boolean listsDeniedValues() {
-    return parameters().listsValuesIn(ParameterBlocks.DENIED);
+  boolean hasDeniedValueList() {
+    return parameterBlocks().hasValueListIn(ParameterBlocks.DENIED_PARAMETERS);
   }
 
-  boolean listsAllowedValues() {
-    return parameters().listsValuesIn(ParameterBlocks.ALLOWED);
+  boolean hasAllowedValueList() {
+    return parameterBlocks().hasValueListIn(ParameterBlocks.ALLOWED_PARAMETERS);
   }
 
-  private ParameterBlocks parameters() {
+  private ParameterBlocks parameterBlocks() {
     return new ParameterBlocks(rules);
   }
 }

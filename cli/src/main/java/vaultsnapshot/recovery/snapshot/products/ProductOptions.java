@@ -46,113 +46,122 @@ public final class ProductOptions {
   /** The location of any mount's tuning options, which are stored in the mount table. */
   public static final EntryKind MOUNT = new EntryKind("", "", "tune");
 
-  private static final long ACME_MAX_TTL = Duration.ofDays(90).toNanos();
+  private static final long ACME_MAX_TTL_NANOS = Duration.ofDays(90).toNanos();
 
-  public static final List<Option> OF_VAULT =
+  public static final List<Option> VAULT_ONLY =
       List.of(
-          widens(CERT, "allowed_organizations", isSet("AllowedOrganizations")),
-          widens(CERT, "ocsp_this_update_max_age", isSet("OcspThisUpdateMaxAge")),
-          widens(ACME, "challenge_excluded_ip_ranges"),
-          widens(ACME, "challenge_permitted_ip_ranges"),
-          widens(
+          widensIfLost(CERT, "allowed_organizations", fieldIsSet("AllowedOrganizations")),
+          widensIfLost(CERT, "ocsp_this_update_max_age", fieldIsSet("OcspThisUpdateMaxAge")),
+          widensIfLost(ACME, "challenge_excluded_ip_ranges"),
+          widensIfLost(ACME, "challenge_permitted_ip_ranges"),
+          widensIfLost(
               ACME,
               "max_ttl",
-              json -> number(json, "max_ttl") > 0 && number(json, "max_ttl") < ACME_MAX_TTL),
-          breaks(ACME, "max_ttl", json -> number(json, "max_ttl") > ACME_MAX_TTL),
-          widens(PKI_ROLE, "serial_number_source", isSet("serial_number_source", "json-csr")),
-          breaks(APPROLE, "alias_metadata"),
-          breaks(CERT, "alias_metadata"),
-          breaks(JWT, "alias_metadata"),
-          breaks(KUBERNETES, "alias_metadata"),
-          breaks(USERPASS, "alias_metadata"),
-          breaks(CERT_CONFIG, "enable_metadata_on_failures"),
-          breaks(JWT_CONFIG, "jwks_pairs"),
-          breaks(JWT_CONFIG, "unsupported_critical_cert_extensions"),
-          breaks(KUBERNETES_CONFIG, "use_annotations_as_alias_metadata"),
-          breaks(QUOTAS, "absolute_rate_limit_exempt_paths"),
-          breaks(MOUNT, "trim_request_trailing_slashes"),
+              json ->
+                  numberOrZero(json, "max_ttl") > 0
+                      && numberOrZero(json, "max_ttl") < ACME_MAX_TTL_NANOS),
+          breaksIfLost(ACME, "max_ttl", json -> numberOrZero(json, "max_ttl") > ACME_MAX_TTL_NANOS),
+          widensIfLost(
+              PKI_ROLE, "serial_number_source", fieldIsSet("serial_number_source", "json-csr")),
+          breaksIfLost(APPROLE, "alias_metadata"),
+          breaksIfLost(CERT, "alias_metadata"),
+          breaksIfLost(JWT, "alias_metadata"),
+          breaksIfLost(KUBERNETES, "alias_metadata"),
+          breaksIfLost(USERPASS, "alias_metadata"),
+          breaksIfLost(CERT_CONFIG, "enable_metadata_on_failures"),
+          breaksIfLost(JWT_CONFIG, "jwks_pairs"),
+          breaksIfLost(JWT_CONFIG, "unsupported_critical_cert_extensions"),
+          breaksIfLost(KUBERNETES_CONFIG, "use_annotations_as_alias_metadata"),
+          breaksIfLost(QUOTAS, "absolute_rate_limit_exempt_paths"),
+          breaksIfLost(MOUNT, "trim_request_trailing_slashes"),
           // The following differences don't appear in the servers' API schemas.
-          widens(
+          widensIfLost(
               ISSUER,
               "leaf_not_after_behavior=always_enforce_err",
-              json -> number(json, "not_after_behavior") == 3),
-          widens(
+              json -> numberOrZero(json, "not_after_behavior") == 3),
+          widensIfLost(
               POLICY,
               "denied_parameters checks on the individual values in a list",
-              policy(PolicyText::listsDeniedValues)),
-          widens(POLICY, "Vault's wildcard matching for LIST requests", listsMoreIn(true)),
-          breaks(
+              policyMatches(PolicyText::hasDeniedValueList)),
+          widensIfLost(POLICY, "Vault's wildcard matching for LIST requests", mayListMoreIn(true)),
+          breaksIfLost(
               POLICY,
               "allowed_parameters checks on the individual values in a list",
-              policy(PolicyText::listsAllowedValues)),
-          breaks(POLICY, "ignoring control_group", policy(text -> text.hasBlock("control_group"))),
-          breaks(PKI_ROLE, "'*' in identity template values", ProductOptions::hasPkiTemplate),
-          breaks(SSH, "',' and '*' in identity template values", ProductOptions::hasSshTemplate),
-          breaks(
+              policyMatches(PolicyText::hasAllowedValueList)),
+          breaksIfLost(
+              POLICY,
+              "ignoring control_group",
+              policyMatches(text -> text.hasBlock("control_group"))),
+          breaksIfLost(PKI_ROLE, "'*' in identity template values", ProductOptions::hasPkiTemplate),
+          breaksIfLost(
+              SSH, "',' and '*' in identity template values", ProductOptions::hasSshTemplate),
+          breaksIfLost(
               DATABASE,
               "tls_ca, tls_certificate and private_key of PostgreSQL",
               ProductOptions::hasPostgresTls));
 
-  public static final List<Option> OF_OPENBAO =
+  public static final List<Option> OPENBAO_ONLY =
       List.of(
-          widens(APPROLE, "token_strictly_bind_ip"),
-          widens(CERT, "token_strictly_bind_ip"),
-          widens(JWT, "token_strictly_bind_ip"),
-          widens(KUBERNETES, "token_strictly_bind_ip"),
-          widens(USERPASS, "token_strictly_bind_ip"),
-          widens(
+          widensIfLost(APPROLE, "token_strictly_bind_ip"),
+          widensIfLost(CERT, "token_strictly_bind_ip"),
+          widensIfLost(JWT, "token_strictly_bind_ip"),
+          widensIfLost(KUBERNETES, "token_strictly_bind_ip"),
+          widensIfLost(USERPASS, "token_strictly_bind_ip"),
+          widensIfLost(
               OIDC_CLIENT,
               "authorization_code=false",
               json -> Json.flag(json, "authorization_code").equals(Optional.of(false))),
-          widens(PKI_ROLE, "allowed_ip_sans_cidr"),
-          widens(PKI_ROLE, "not_after_bound", isSet("not_after_bound", "permit")),
-          widens(PKI_ROLE, "not_before_bound", isSet("not_before_bound", "permit")),
-          widensIfFalse(
+          widensIfLost(PKI_ROLE, "allowed_ip_sans_cidr"),
+          widensIfLost(PKI_ROLE, "not_after_bound", fieldIsSet("not_after_bound", "permit")),
+          widensIfLost(PKI_ROLE, "not_before_bound", fieldIsSet("not_before_bound", "permit")),
+          restrictsWhileFalse(
               PKI_ROLE,
               "allow_globs_in_identity_templates",
               "allow_globs_in_identity_templates",
               ProductOptions::hasPkiTemplate),
-          widensIfFalse(
+          restrictsWhileFalse(
               SSH,
               "allow_commas_in_identity_templates",
               "allow_commas_in_identity_templates",
               ProductOptions::hasSshTemplate),
-          widensIfFalse(
+          restrictsWhileFalse(
               SSH,
               "allow_wildcards_in_identity_templates",
               "allow_wildcards_in_identity_templates",
               ProductOptions::hasSshTemplate),
-          widensIfFalse(
+          restrictsWhileFalse(
               POLICY,
               "allow_slashes_in_identity_templates",
               "AllowSlashesInIdentityTemplates",
-              policy(PolicyText::hasTemplate)),
-          widensIfFalse(
+              policyMatches(PolicyText::hasTemplate)),
+          restrictsWhileFalse(
               POLICY,
               "allow_wildcards_in_identity_templates",
               "AllowWildcardsInIdentityTemplates",
-              policy(PolicyText::hasTemplate)),
-          widens(POLICY, "expiration", isSet("Expiration")),
-          breaks(POLICY, "cas_required", isSet("CASRequired")),
-          breaks(JWT, "callback_mode", isSet("callback_mode", "client")),
-          breaks(JWT, "oauth2_metadata"),
-          breaks(JWT, "token_policies_template_claims"),
-          breaks(JWT_CONFIG, "override_allowed_server_names"),
-          breaks(OIDC_CLIENT, "client_credentials"),
-          breaks(PKI_ROLE, "not_before"),
-          breaks(CRL, "allow_expired_cert_revocation"),
-          breaks(TIDY, "revoked_safety_buffer"),
-          breaks(TIDY, "tidy_invalid_certs"),
-          breaks(KV, "metadata_cas_required"),
-          breaks(CORS, "allow_credentials"),
+              policyMatches(PolicyText::hasTemplate)),
+          widensIfLost(POLICY, "expiration", fieldIsSet("Expiration")),
+          breaksIfLost(POLICY, "cas_required", fieldIsSet("CASRequired")),
+          breaksIfLost(JWT, "callback_mode", fieldIsSet("callback_mode", "client")),
+          breaksIfLost(JWT, "oauth2_metadata"),
+          breaksIfLost(JWT, "token_policies_template_claims"),
+          breaksIfLost(JWT_CONFIG, "override_allowed_server_names"),
+          breaksIfLost(OIDC_CLIENT, "client_credentials"),
+          breaksIfLost(PKI_ROLE, "not_before"),
+          breaksIfLost(CRL, "allow_expired_cert_revocation"),
+          breaksIfLost(TIDY, "revoked_safety_buffer"),
+          breaksIfLost(TIDY, "tidy_invalid_certs"),
+          breaksIfLost(KV, "metadata_cas_required"),
+          breaksIfLost(CORS, "allow_credentials"),
           // The following differences don't appear in the servers' API schemas.
-          widens(POLICY, "control_group", policy(text -> text.hasBlock("control_group"))),
-          widens(
+          widensIfLost(
+              POLICY, "control_group", policyMatches(text -> text.hasBlock("control_group"))),
+          widensIfLost(
               POLICY,
               "OpenBao's stricter allowed_parameters check for list values",
-              policy(PolicyText::listsAllowedValues)),
-          widens(POLICY, "OpenBao's wildcard matching for LIST requests", listsMoreIn(false)),
-          widens(TRANSIT, "soft-delete", isSet("soft_deleted")));
+              policyMatches(PolicyText::hasAllowedValueList)),
+          widensIfLost(
+              POLICY, "OpenBao's wildcard matching for LIST requests", mayListMoreIn(false)),
+          widensIfLost(TRANSIT, "soft-delete", fieldIsSet("soft_deleted")));
 
   private ProductOptions() {}
 
@@ -160,20 +169,22 @@ public final class ProductOptions {
    * A kind of storage entry that can contain product-specific options, such as the roles of PKI
    * engines.
    *
-   * @param type the type of the mounts that have such entries
-   * @param key the entries' storage key or prefix, relative to the mount
-   * @param path the corresponding API path, relative to the mount
+   * @param mountType the type of the mounts that have such entries
+   * @param keyOrPrefix the entries' storage key or prefix, relative to the mount
+   * @param apiPath the corresponding API path, relative to the mount
    */
-  public record EntryKind(String type, String key, String path) {
+  public record EntryKind(String mountType, String keyOrPrefix, String apiPath) {
     boolean contains(MountEntry entry) {
       // The oidc auth method is jwt under another name, so it has the same options.
       boolean hasType =
-          entry.mount().typeWithoutNsPrefix().replaceFirst("^oidc$", "jwt").equals(type);
+          entry.mount().typeWithoutNsPrefix().replaceFirst("^oidc$", "jwt").equals(mountType);
       // The type kubernetes is both an auth method and a secrets engine. Only the auth method has
       // options in this table.
       return hasType
-          && (entry.mount().isAuthMethod() || !type.equals("kubernetes"))
-          && (key.endsWith("/") ? entry.name().startsWith(key) : entry.name().equals(key));
+          && (entry.mount().isAuthMethod() || !mountType.equals("kubernetes"))
+          && (keyOrPrefix.endsWith("/")
+              ? entry.relativeKey().startsWith(keyOrPrefix)
+              : entry.relativeKey().equals(keyOrPrefix));
     }
   }
 
@@ -181,21 +192,22 @@ public final class ProductOptions {
    * An option that only Vault or only OpenBao has.
    *
    * @param entryKind the kind of storage entry that contains the option
-   * @param widensAccess true if losing the option grants more access, false if it makes something
-   *     stop working
+   * @param widensAccessIfLost true if losing the option grants more access, false if it makes
+   *     something stop working
    * @param isUsed tests whether a stored entry uses the option
    */
   public record Option(
-      EntryKind entryKind, String name, boolean widensAccess, Predicate<JsonObject> isUsed) {}
+      EntryKind entryKind, String name, boolean widensAccessIfLost, Predicate<JsonObject> isUsed) {}
 
   /**
    * Returns the options that a stored entry uses and the target product doesn't have.
    *
-   * @param openBao true if the target product is OpenBao, false if it is Vault
+   * @param isOpenBao true if the target product is OpenBao, false if it is Vault
    */
-  public static List<Option> lostIn(boolean openBao, EntryKind entryKind, JsonObject stored) {
-    return of(!openBao).stream()
-        .filter(option -> option.entryKind().equals(entryKind) && option.isUsed().test(stored))
+  public static List<Option> optionsLostIn(
+      boolean isOpenBao, EntryKind entryKind, JsonObject storedEntry) {
+    return optionsOnlyIn(!isOpenBao).stream()
+        .filter(option -> option.entryKind().equals(entryKind) && option.isUsed().test(storedEntry))
         .toList();
   }
 
@@ -203,30 +215,32 @@ public final class ProductOptions {
    * Returns the kind of a storage entry, or nothing if such entries have no options that the target
    * product lacks.
    */
-  public static Optional<EntryKind> entryKindOf(boolean toOpenBao, MountEntry entry) {
-    return of(!toOpenBao).stream()
+  public static Optional<EntryKind> entryKindOf(boolean targetIsOpenBao, MountEntry entry) {
+    return optionsOnlyIn(!targetIsOpenBao).stream()
         .map(Option::entryKind)
         .filter(entryKind -> entryKind.contains(entry))
         .findFirst();
   }
 
-  private static List<Option> of(boolean openBao) {
-    return openBao ? OF_OPENBAO : OF_VAULT;
+  private static List<Option> optionsOnlyIn(boolean isOpenBao) {
+    return isOpenBao ? OPENBAO_ONLY : VAULT_ONLY;
   }
 
-  private static Option widens(EntryKind entryKind, String name) {
-    return widens(entryKind, name, isSet(name));
+  private static Option widensIfLost(EntryKind entryKind, String name) {
+    return widensIfLost(entryKind, name, fieldIsSet(name));
   }
 
-  private static Option widens(EntryKind entryKind, String name, Predicate<JsonObject> isUsed) {
+  private static Option widensIfLost(
+      EntryKind entryKind, String name, Predicate<JsonObject> isUsed) {
     return new Option(entryKind, name, true, isUsed);
   }
 
-  private static Option breaks(EntryKind entryKind, String name) {
-    return breaks(entryKind, name, isSet(name));
+  private static Option breaksIfLost(EntryKind entryKind, String name) {
+    return breaksIfLost(entryKind, name, fieldIsSet(name));
   }
 
-  private static Option breaks(EntryKind entryKind, String name, Predicate<JsonObject> isUsed) {
+  private static Option breaksIfLost(
+      EntryKind entryKind, String name, Predicate<JsonObject> isUsed) {
     return new Option(entryKind, name, false, isUsed);
   }
 
@@ -235,50 +249,54 @@ public final class ProductOptions {
    * that lacks it.
    *
    * @param field the option's name in storage
-   * @param matters tests whether a stored entry is affected by the option at all
+   * @param isAffected tests whether a stored entry is affected by the option at all
    */
-  private static Option widensIfFalse(
-      EntryKind entryKind, String name, String field, Predicate<JsonObject> matters) {
-    return widens(entryKind, name + "=false", matters.and(isSet(field).negate()));
+  private static Option restrictsWhileFalse(
+      EntryKind entryKind, String name, String field, Predicate<JsonObject> isAffected) {
+    return widensIfLost(entryKind, name + "=false", isAffected.and(fieldIsSet(field).negate()));
   }
 
   /**
    * Returns a predicate that tests whether a field is set in a stored entry.
    *
-   * @param neutral the values that count as unset, because with them the option does what the other
-   *     product always does
+   * @param neutralValues the values that count as unset, because with them the option does what the
+   *     other product always does
    */
-  private static Predicate<JsonObject> isSet(String field, String... neutral) {
+  private static Predicate<JsonObject> fieldIsSet(String field, String... neutralValues) {
     return json ->
         FieldRules.isSet(json.get(field))
-            && Json.text(json, field).filter(List.of(neutral)::contains).isEmpty();
+            && Json.text(json, field).filter(List.of(neutralValues)::contains).isEmpty();
   }
 
-  private static long number(JsonObject json, String field) {
+  private static long numberOrZero(JsonObject json, String field) {
     return Json.wholeNumber(json, field).orElse(0L);
   }
 
-  private static Predicate<JsonObject> policy(Predicate<PolicyText> test) {
-    return json -> test.test(PolicyText.of(json));
+  private static Predicate<JsonObject> policyMatches(Predicate<PolicyText> predicate) {
+    return json -> predicate.test(PolicyText.of(json));
   }
 
-  private static Predicate<JsonObject> listsMoreIn(boolean openBao) {
-    return policy(text -> ListingRules.allowMoreIn(openBao, text));
+  private static Predicate<JsonObject> mayListMoreIn(boolean isOpenBao) {
+    return policyMatches(text -> ListingRules.mayAllowMoreIn(isOpenBao, text));
   }
 
   private static boolean hasPkiTemplate(JsonObject role) {
-    return isSet("allowed_domains_template").or(isSet("allowed_uri_sans_template")).test(role);
+    return fieldIsSet("allowed_domains_template")
+        .or(fieldIsSet("allowed_uri_sans_template"))
+        .test(role);
   }
 
   private static boolean hasSshTemplate(JsonObject role) {
-    return isSet("allowed_users_template").or(isSet("allowed_domains_template")).test(role);
+    return fieldIsSet("allowed_users_template")
+        .or(fieldIsSet("allowed_domains_template"))
+        .test(role);
   }
 
   private static boolean hasPostgresTls(JsonObject connection) {
     return Json.text(connection, "plugin_name").equals(Optional.of("postgresql-database-plugin"))
-        && isSet("tls_ca")
-            .or(isSet("tls_certificate"))
-            .or(isSet("private_key"))
+        && fieldIsSet("tls_ca")
+            .or(fieldIsSet("tls_certificate"))
+            .or(fieldIsSet("private_key"))
             .test(Json.objectOrEmpty(connection, "connection_details"));
   }
 }

@@ -10,10 +10,13 @@ public final class StoredFields {
 
   private StoredFields() {}
 
-  /** Returns the names of the fields of {@code stored} that are set and aren't in {@code known}. */
-  public static List<String> otherThan(Set<String> known, JsonObject stored) {
-    return stored.keySet().stream()
-        .filter(name -> !known.contains(name) && FieldRules.isSet(stored.get(name)))
+  /**
+   * Returns the names of the fields of {@code storedEntry} that are set and aren't in {@code
+   * knownFields}.
+   */
+  public static List<String> findUnknownFields(Set<String> knownFields, JsonObject storedEntry) {
+    return storedEntry.keySet().stream()
+        .filter(name -> !knownFields.contains(name) && FieldRules.isSet(storedEntry.get(name)))
         .toList();
   }
 }

@@ -11,11 +11,11 @@ import java.util.Set;
  */
 public final class TokenRules {
   private final List<PathRule> rules;
-  private final boolean openBao;
+  private final boolean isOpenBao;
 
-  public TokenRules(Collection<PolicyText> policies, boolean openBao) {
+  public TokenRules(Collection<PolicyText> policies, boolean isOpenBao) {
     this.rules = policies.stream().flatMap(policy -> PathRule.allIn(policy).stream()).toList();
-    this.openBao = openBao;
+    this.isOpenBao = isOpenBao;
   }
 
   /**
@@ -25,9 +25,10 @@ public final class TokenRules {
    * @param path the request's path, which has no trailing slash even for {@code list}
    */
   public boolean isDeniedBy(PolicyText policy, String capability, String path) {
-    List<String> forms = formsOf(capability, path);
+    List<String> pathVariants = pathVariantsOf(capability, path);
     return PathRule.allIn(policy).stream()
-            .anyMatch(rule -> rule.body().denies() && forms.stream().anyMatch(rule::matches))
+            .anyMatch(
+                rule -> rule.body().hasDeny() && pathVariants.stream().anyMatch(rule::matches))
         && !allows(capability, path);
   }
 
@@ -35,39 +36,41 @@ public final class TokenRules {
    * Returns whether a rule of this policy decides a request, and the request then lacks its
    * capability or must meet conditions.
    *
-   * @param sent the names of the parameters that the request may send
+   * @param sentParameters the names of the parameters that the request may send
    */
   public boolean isRestrictedBy(
-      PolicyText policy, String capability, String path, Set<String> sent) {
-    Optional<String> deciding = decidingPath(capability, path);
+      PolicyText policy, String capability, String path, Set<String> sentParameters) {
+    Optional<String> decidingRulePath = decidingPath(capability, path);
     return PathRule.allIn(policy).stream()
-        .filter(rule -> deciding.equals(Optional.of(rule.path())))
-        .anyMatch(rule -> rule.body().hasConditionsFor(sent) || !allows(capability, path));
+        .filter(rule -> decidingRulePath.equals(Optional.of(rule.path())))
+        .anyMatch(
+            rule -> rule.body().hasConditionsFor(sentParameters) || !allows(capability, path));
   }
 
   /** Returns whether the most specific rules for a request have its capability. */
   public boolean allows(String capability, String path) {
     List<PolicyText> bodies = decidingPath(capability, path).map(this::bodiesOf).orElse(List.of());
-    return bodies.stream().noneMatch(PolicyText::denies)
+    return bodies.stream().noneMatch(PolicyText::hasDeny)
         && bodies.stream().anyMatch(body -> body.grants(capability));
   }
 
   private Optional<String> decidingPath(String capability, String path) {
-    List<String> forms = formsOf(capability, path);
-    Optional<String> exact = forms.stream().filter(form -> !bodiesOf(form).isEmpty()).findFirst();
+    List<String> pathVariants = pathVariantsOf(capability, path);
+    Optional<String> exactPath =
+        pathVariants.stream().filter(variant -> !bodiesOf(variant).isEmpty()).findFirst();
     // Among wildcards, Vault first looks for a rule that matches a LIST without its slash.
-    return exact.or(() ->
-        (openBao ? forms : forms.reversed())
-            .stream().flatMap(form -> mostSpecific(form).stream()).findFirst());
+    return exactPath.or(() ->
+        (isOpenBao ? pathVariants : pathVariants.reversed())
+            .stream().flatMap(variant -> mostSpecificRulePath(variant).stream()).findFirst());
   }
 
-  private static List<String> formsOf(String capability, String path) {
+  private static List<String> pathVariantsOf(String capability, String path) {
     return capability.equals("list") ? List.of(path + "/", path) : List.of(path);
   }
 
-  private Optional<String> mostSpecific(String request) {
+  private Optional<String> mostSpecificRulePath(String requestPath) {
     return rules.stream()
-        .filter(rule -> rule.matches(request))
+        .filter(rule -> rule.matches(requestPath))
         .max(PathRule.PRIORITY)
         .map(PathRule::path);
   }

@@ -23,40 +23,40 @@ public record TransitBackups(Namespace namespace, Mount engine) {
    * OpenBao's number for the transit key type {@code hmac}. Key types are stored as numbers, and
    * all lower numbers mean the same type in Vault and OpenBao.
    */
-  private static final int OPENBAOS_HMAC = 10;
+  private static final int OPENBAO_HMAC_TYPE = 10;
 
-  private static final int VAULTS_HMAC = 11;
+  private static final int VAULT_HMAC_TYPE = 11;
 
   /**
    * Passes the backup of each transit key that users created to the receiver.
    *
-   * @param openBao true if the backups are for OpenBao, false if they are for Vault
+   * @param forOpenBao true if the backups are for OpenBao, false if they are for Vault
    */
-  public void readFor(boolean openBao, LazyContent.Visitor<JsonObject> receiver)
+  public void forEachBackup(boolean forOpenBao, LazyContent.Visitor<JsonObject> receiver)
       throws IOException, InterruptedException {
     String prefix = namespace.storagePrefixOf(engine);
-    try (EntryReader archives = namespace.openSnapshotReader();
-        EntryReader policies = namespace.openSnapshotReader()) {
-      while (policies.next(prefix + "policy/")) {
-        String name = policies.key().substring((prefix + "policy/").length());
+    try (EntryReader archiveReader = namespace.openSnapshotReader();
+        EntryReader policyReader = namespace.openSnapshotReader()) {
+      while (policyReader.next(prefix + "policy/")) {
+        String name = policyReader.key().substring((prefix + "policy/").length());
         // Skip import/wrapping-key, which the server creates itself whenever it needs one.
         if (!name.contains("/")) {
-          LazyContent<byte[]> policy = namespace.content(policies);
+          LazyContent<byte[]> policy = namespace.content(policyReader);
           // The entries under policy/ and archive/ have the same order, so one forward-only reader
           // finds the archive entry of every key.
           Optional<LazyContent<byte[]>> archive =
-              archives.find(prefix + "archive/" + name)
-                  ? Optional.of(namespace.content(archives))
+              archiveReader.find(prefix + "archive/" + name)
+                  ? Optional.of(namespace.content(archiveReader))
                   : Optional.empty();
           receiver.accept(
               name,
               () ->
-                  backup(
+                  buildBackup(
                       name,
                       StoredJson.parse(name, policy.read()),
                       archive,
                       namespace.isOpenBao(),
-                      openBao));
+                      forOpenBao));
         }
       }
     }
@@ -66,18 +66,18 @@ public record TransitBackups(Namespace namespace, Mount engine) {
    * Builds the backup of one transit key from its stored records, converting it between Vault and
    * OpenBao if needed.
    */
-  public static JsonObject backup(
+  public static JsonObject buildBackup(
       String name,
-      JsonObject key,
+      JsonObject keyPolicy,
       Optional<LazyContent<byte[]>> archive,
       boolean fromOpenBao,
       boolean forOpenBao)
       throws IOException {
-    if (forOpenBao != fromOpenBao && !convert(key, forOpenBao)) {
+    if (forOpenBao != fromOpenBao && !tryConvertKeyType(keyPolicy, forOpenBao)) {
       throw new ExplainedException(
           "%s doesn't support this key type.".formatted(forOpenBao ? "OpenBao" : "Vault"));
     }
-    JsonObject backup = Json.of("policy", key);
+    JsonObject backup = Json.of("policy", keyPolicy);
     if (archive.isPresent()) {
       backup.add("archived_keys", StoredJson.parse(name, archive.get().read()));
     }
@@ -90,12 +90,12 @@ public record TransitBackups(Namespace namespace, Mount engine) {
    * @param policy the content of the transit key's {@code policy/NAME} entry
    * @return false if the other product doesn't have the key type, or if the entry has no type
    */
-  public static boolean convert(JsonObject policy, boolean toOpenBao) {
+  public static boolean tryConvertKeyType(JsonObject policy, boolean toOpenBao) {
     long type = Json.wholeNumber(policy, "type").orElse(Long.MAX_VALUE);
-    if (type == (toOpenBao ? VAULTS_HMAC : OPENBAOS_HMAC)) {
-      policy.addProperty("type", toOpenBao ? OPENBAOS_HMAC : VAULTS_HMAC);
+    if (type == (toOpenBao ? VAULT_HMAC_TYPE : OPENBAO_HMAC_TYPE)) {
+      policy.addProperty("type", toOpenBao ? OPENBAO_HMAC_TYPE : VAULT_HMAC_TYPE);
       return true;
     }
-    return type < OPENBAOS_HMAC;
+    return type < OPENBAO_HMAC_TYPE;
   }
 }

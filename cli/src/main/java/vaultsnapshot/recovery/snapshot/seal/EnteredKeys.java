@@ -49,33 +49,33 @@ public final class EnteredKeys implements AutoCloseable {
    * Adds the keys in a line of input, and zeroes the line. Returns the reason if the line had no
    * new key, and nothing otherwise.
    */
-  public Optional<RejectionReason> add(byte[] line) {
-    RejectionReason problem =
+  public Optional<RejectionReason> addKeysIn(byte[] line) {
+    RejectionReason rejectionReason =
         KeyLine.looksEncrypted(line) ? RejectionReason.ENCRYPTED : RejectionReason.NO_KEY;
-    int before = keys.size();
+    int countBefore = keys.size();
     for (byte[] key : KeyLine.keysIn(line)) {
-      if (thresholds.stream().noneMatch(count -> key.length == length(count))) {
-        problem = RejectionReason.WRONG_LENGTH;
-      } else if (keys.stream().anyMatch(known -> Arrays.equals(known, key))) {
-        problem = RejectionReason.DUPLICATE;
+      if (thresholds.stream().noneMatch(threshold -> key.length == keyLengthFor(threshold))) {
+        rejectionReason = RejectionReason.WRONG_LENGTH;
+      } else if (keys.stream().anyMatch(enteredKey -> Arrays.equals(enteredKey, key))) {
+        rejectionReason = RejectionReason.DUPLICATE;
       } else {
         keys.add(key.clone());
       }
       Arrays.fill(key, (byte) 0);
     }
     Arrays.fill(line, (byte) 0);
-    boolean hasNewKey = keys.size() > before;
+    boolean hasNewKey = keys.size() > countBefore;
     while (keys.size() > Math.max(MAX_KEYS, thresholds.getLast())) {
       Arrays.fill(keys.removeFirst(), (byte) 0);
     }
-    return hasNewKey ? Optional.empty() : Optional.of(problem);
+    return hasNewKey ? Optional.empty() : Optional.of(rejectionReason);
   }
 
   /**
    * Returns the length of a key in bytes. A Shamir share has 32 bytes plus an x coordinate. With a
    * threshold of 1, the key isn't split, and has no coordinate.
    */
-  private static int length(int threshold) {
+  private static int keyLengthFor(int threshold) {
     return threshold == 1 ? 32 : 33;
   }
 
@@ -85,7 +85,8 @@ public final class EnteredKeys implements AutoCloseable {
 
   /** Returns whether enough keys were entered to reach at least one of the possible thresholds. */
   public boolean areEnough() {
-    return thresholds.stream().anyMatch(required -> keysWithLengthFor(required).size() >= required);
+    return thresholds.stream()
+        .anyMatch(threshold -> keysWithLengthFor(threshold).size() >= threshold);
   }
 
   /** Returns whether fewer keys were entered than the highest possible threshold. */
@@ -94,7 +95,7 @@ public final class EnteredKeys implements AutoCloseable {
   }
 
   private List<byte[]> keysWithLengthFor(int threshold) {
-    return keys.stream().filter(key -> key.length == length(threshold)).toList();
+    return keys.stream().filter(key -> key.length == keyLengthFor(threshold)).toList();
   }
 
   /**
@@ -105,45 +106,49 @@ public final class EnteredKeys implements AutoCloseable {
    */
   public <T> T open(Opener<T> opener) throws IOException {
     WrongKeyException failure = new WrongKeyException("Enter more keys.");
-    for (int required : thresholds) {
+    for (int threshold : thresholds) {
       try {
-        if (keysWithLengthFor(required).size() >= required) {
-          return open(opener, List.of(), keysWithLengthFor(required), required);
+        if (keysWithLengthFor(threshold).size() >= threshold) {
+          return tryCombinations(opener, List.of(), keysWithLengthFor(threshold), threshold);
         }
-      } catch (WrongKeyException wrong) {
-        failure = wrong;
+      } catch (WrongKeyException wrongKeys) {
+        failure = wrongKeys;
       }
     }
     throw failure;
   }
 
   /**
-   * Tries the opener with the keys in {@code chosen} plus each combination of further keys from
-   * {@code rest}.
+   * Tries the opener with the keys in {@code chosenKeys} plus each combination of further keys from
+   * {@code remainingKeys}.
    *
-   * @param missing the number of keys to add
+   * @param missingCount the number of keys to add
    */
-  private static <T> T open(Opener<T> opener, List<byte[]> chosen, List<byte[]> rest, int missing)
+  private static <T> T tryCombinations(
+      Opener<T> opener, List<byte[]> chosenKeys, List<byte[]> remainingKeys, int missingCount)
       throws IOException {
-    if (missing == 0) {
-      return opener.open(chosen);
+    if (missingCount == 0) {
+      return opener.open(chosenKeys);
     }
     for (int i = 0; true; i++) {
       try {
-        return open(
-            opener, with(chosen, rest.get(i)), rest.subList(i + 1, rest.size()), missing - 1);
-      } catch (WrongKeyException wrong) {
-        if (i == rest.size() - missing) {
-          throw wrong;
+        return tryCombinations(
+            opener,
+            withKeyAdded(chosenKeys, remainingKeys.get(i)),
+            remainingKeys.subList(i + 1, remainingKeys.size()),
+            missingCount - 1);
+      } catch (WrongKeyException wrongKeys) {
+        if (i == remainingKeys.size() - missingCount) {
+          throw wrongKeys;
         }
       }
     }
   }
 
-  private static List<byte[]> with(List<byte[]> chosen, byte[] key) {
-    List<byte[]> more = new ArrayList<>(chosen);
-    more.add(key);
-    return more;
+  private static List<byte[]> withKeyAdded(List<byte[]> chosenKeys, byte[] key) {
+    List<byte[]> extendedKeys = new ArrayList<>(chosenKeys);
+    extendedKeys.add(key);
+    return extendedKeys;
   }
 
   /** Erases the keys. */

@@ -22,8 +22,8 @@ public final class KeyLine {
    */
   private static final int MAX_UNENCRYPTED_BYTES = 120;
 
-  private static final byte PGP_SESSION_KEY = (byte) 0xc1;
-  private static final byte PGP_ENCRYPTED_DATA = (byte) 0xd2;
+  private static final byte PGP_SESSION_KEY_TAG = (byte) 0xc1;
+  private static final byte PGP_ENCRYPTED_DATA_TAG = (byte) 0xd2;
 
   private KeyLine() {}
 
@@ -32,9 +32,9 @@ public final class KeyLine {
     List<byte[]> keys = plainKeysIn(line);
     if (keys.isEmpty()) {
       // Retry without spaces, because a key may be written in space-separated groups.
-      byte[] joined = withoutSpaces(line);
-      keys.addAll(plainKeysIn(joined));
-      erase(joined);
+      byte[] compactLine = withoutSpaces(line);
+      keys.addAll(plainKeysIn(compactLine));
+      erase(compactLine);
     }
     if (keys.isEmpty()) {
       // Retry after decoding once more, because a Kubernetes Secret contains the key's text in
@@ -66,7 +66,7 @@ public final class KeyLine {
       byte[] value = decode(word);
       if (value.length == KEY_BYTES || value.length == SHARE_BYTES) {
         keys.add(value.clone());
-      } else if (isHexOfKeyLength(word)
+      } else if (isHexOfAtLeastOneKey(word)
           && value.length % SHARE_BYTES == 0
           && !isPgpMessage(value)) {
         // Split the value, because 'gpg -d' prints no line break after a share, so that several
@@ -86,13 +86,17 @@ public final class KeyLine {
    * packet, followed by an encrypted data packet (RFC 4880, sections 4.2 and 5.1).
    */
   private static boolean isPgpMessage(byte[] value) {
-    int first = value[1] & 0xff;
-    int header = first < 192 ? 2 : 3;
-    int next = header + (first < 192 ? first : ((first - 192) << 8) + (value[2] & 0xff) + 192);
-    return value[0] == PGP_SESSION_KEY
-        && value[header] == 3
+    int firstLengthByte = value[1] & 0xff;
+    int headerLength = firstLengthByte < 192 ? 2 : 3;
+    int next =
+        headerLength
+            + (firstLengthByte < 192
+                ? firstLengthByte
+                : ((firstLengthByte - 192) << 8) + (value[2] & 0xff) + 192);
+    return value[0] == PGP_SESSION_KEY_TAG
+        && value[headerLength] == 3
         && next < value.length
-        && value[next] == PGP_ENCRYPTED_DATA;
+        && value[next] == PGP_ENCRYPTED_DATA_TAG;
   }
 
   private static List<byte[]> decodeWords(byte[] line) {
@@ -124,7 +128,7 @@ public final class KeyLine {
 
   /** Decodes a word as hexadecimal or base64. Returns an empty array if it is neither. */
   private static byte[] decode(byte[] word) {
-    if (!isHexOfKeyLength(word)) {
+    if (!isHexOfAtLeastOneKey(word)) {
       return word.length % 4 == 1 ? new byte[0] : Base64.getDecoder().decode(word);
     }
     byte[] value = new byte[word.length / 2];
@@ -136,21 +140,21 @@ public final class KeyLine {
     return value;
   }
 
-  private static boolean isHexOfKeyLength(byte[] word) {
+  private static boolean isHexOfAtLeastOneKey(byte[] word) {
     return word.length >= 2 * KEY_BYTES
         && word.length % 2 == 0
         && IntStream.range(0, word.length).allMatch(i -> HexFormat.isHexDigit(word[i]));
   }
 
   private static byte[] withoutSpaces(byte[] line) {
-    byte[] joined = new byte[line.length];
+    byte[] compactLine = new byte[line.length];
     int length = 0;
     for (byte next : line) {
       if (!Character.isWhitespace(next)) {
-        joined[length++] = next;
+        compactLine[length++] = next;
       }
     }
-    return joined;
+    return compactLine;
   }
 
   private static void erase(byte[] secret) {

@@ -42,7 +42,7 @@ interface KeyService {
   }
 
   /** Returns the seal's name in the server's configuration, such as {@code awskms}. */
-  String type();
+  String sealType();
 
   /**
    * Returns the name of the service's key that {@link #unwrap} would use for a key ID from a
@@ -60,11 +60,12 @@ interface KeyService {
    *
    * @param keyId the ID of the service's key as the server stored it, such as an ARN. Validate it,
    *     because it can be forged
-   * @param beforeUse a callback that shows the key's name to the user. Call it before each request
+   * @param announceKey a callback that shows the key's name to the user. Call it before each
+   *     request
    * @throws UnavailableKeyException with advice for the user, if the service's key is disabled,
    *     deleted, denied or unreachable, or if the user's settings name a different key. The caller
    *     adds to the message which snapshot or cluster is affected
    */
-  byte[] unwrap(String keyId, byte[] wrappedKey, SealAccess access, Consumer<String> beforeUse)
+  byte[] unwrap(String keyId, byte[] wrappedKey, SealAccess access, Consumer<String> announceKey)
       throws IOException;
 }

@@ -8,13 +8,15 @@ import vaultsnapshot.account.AwsProfileChoice;
 /**
  * The user's settings for reaching a seal's external key, such as a KMS or transit key.
  *
- * @param variables the environment variables, which supply the settings that a snapshot doesn't
+ * @param environment the environment variables, which supply the settings that a snapshot doesn't
  *     contain
  * @param stackProfile supplies the AWS profile of the stack whose S3 bucket the command reads, or
  *     nothing while that isn't known
  */
 public record SealAccess(
-    Map<String, String> variables, AwsProfileChoice aws, Supplier<Optional<String>> stackProfile) {
+    Map<String, String> environment,
+    AwsProfileChoice profileChoice,
+    Supplier<Optional<String>> stackProfile) {
   /** Omits the environment variables, which contain tokens. */
   @Override
   public String toString() {

@@ -30,19 +30,20 @@ public interface SealKeyUnwrapper {
   }
 
   /**
-   * Encrypts new content with the same seal key as the existing message {@code like}.
+   * Encrypts new content with the same seal key as the existing message {@code template}.
    *
    * @param key the AES key that {@link #unwrap} returned for the existing message
    */
-  default SealedMessage encrypt(SealedMessage like, byte[] content, byte[] key) throws IOException {
-    return like.withContent(content, key);
+  default SealedMessage encrypt(SealedMessage template, byte[] content, byte[] key)
+      throws IOException {
+    return template.withContent(content, key);
   }
 
   /**
    * Returns whether two messages need different keys, although they don't name different ones. Only
    * a transit seal has to try its keys to find that out.
    */
-  default boolean needDifferentKeys(SealedMessage one, SealedMessage other) throws IOException {
+  default boolean needDifferentKeys(SealedMessage message, SealedMessage other) throws IOException {
     return false;
   }
 
@@ -56,7 +57,7 @@ public interface SealKeyUnwrapper {
   }
 
   /** Returns an unwrapper for a Shamir or static seal, which uses one AES key for all messages. */
-  static SealKeyUnwrapper of(byte[] key) {
+  static SealKeyUnwrapper forKey(byte[] key) {
     return (keyId, wrappedKey) -> key.clone();
   }
 

@@ -12,25 +12,25 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
  * attacker who changes the archive can recompute the plain file, but not the encrypted copy.
  */
 @SuppressWarnings("ArrayRecordComponent") // They are never compared as records.
-public record SealedChecksums(byte[] plain, SealedMessage message) {
+public record SealedChecksums(byte[] plainSums, SealedMessage sealedSums) {
 
   /** Returns whether this AES key decrypts the sealed checksums, and they match SHA256SUMS. */
   public boolean areSealedWith(byte[] key) {
-    return equal(message.decrypt(key));
+    return matchesPlainSums(sealedSums.decrypt(key));
   }
 
   /** Returns whether one of these keys decrypts the sealed checksums, and they match SHA256SUMS. */
   public boolean areSealedWithOneOf(SealKeys keys) throws IOException {
-    return equal(keys.decryptIgnoringDeclaredSeal(message));
+    return matchesPlainSums(keys.decryptIgnoringDeclaredSeal(sealedSums));
   }
 
-  private boolean equal(Optional<byte[]> decrypted) {
-    return decrypted.map(SealedChecksums::lines).equals(Optional.of(lines(plain)));
+  private boolean matchesPlainSums(Optional<byte[]> decryptedSums) {
+    return decryptedSums.map(SealedChecksums::lines).equals(Optional.of(lines(plainSums)));
   }
 
   /** Fails unless the seal decrypts the sealed checksums, and they match SHA256SUMS. */
-  public void check(SealKeyUnwrapper sealKey) throws IOException {
-    if (!equal(message.open(sealKey))) {
+  public void requireSealedWith(SealKeyUnwrapper unwrapper) throws IOException {
+    if (!matchesPlainSums(sealedSums.open(unwrapper))) {
       throw tamperedError();
     }
   }

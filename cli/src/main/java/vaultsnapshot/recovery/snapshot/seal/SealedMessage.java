@@ -67,7 +67,7 @@ public record SealedMessage(byte[] bytes) {
 
   SealedMessage withCiphertext(byte[] ciphertext) {
     return new SealedMessage(
-        ProtobufMessage.replace(bytes, Map.of(BlobInfoField.CIPHERTEXT, ciphertext)));
+        ProtobufMessage.replaceFields(bytes, Map.of(BlobInfoField.CIPHERTEXT, ciphertext)));
   }
 
   /** Returns the ID of the seal's key, such as the ARN of a KMS key; empty with Shamir. */
@@ -76,25 +76,25 @@ public record SealedMessage(byte[] bytes) {
   }
 
   /** Returns the AES key that encrypts this message. The caller zeroes it after use. */
-  public byte[] unwrapKey(SealKeyUnwrapper sealKey) throws IOException {
-    return sealKey.unwrap(keyId(), wrappedKey());
+  public byte[] unwrapKey(SealKeyUnwrapper unwrapper) throws IOException {
+    return unwrapper.unwrap(keyId(), wrappedKey());
   }
 
   /** Returns the decrypted content, or nothing if the seal's key is wrong. */
-  public Optional<byte[]> open(SealKeyUnwrapper sealKey) throws IOException {
+  public Optional<byte[]> open(SealKeyUnwrapper unwrapper) throws IOException {
     if (!isWellFormed()) {
       return Optional.empty();
     }
-    byte[] key = unwrapKey(sealKey);
+    byte[] key = unwrapKey(unwrapper);
     try {
-      return sealKey.decrypt(this, key);
+      return unwrapper.decrypt(this, key);
     } finally {
       Arrays.fill(key, (byte) 0);
     }
   }
 
-  public boolean isOpenedBy(SealKeyUnwrapper sealKey) throws IOException {
-    Optional<byte[]> content = open(sealKey);
+  public boolean isOpenedBy(SealKeyUnwrapper unwrapper) throws IOException {
+    Optional<byte[]> content = open(unwrapper);
     content.ifPresent(secret -> Arrays.fill(secret, (byte) 0));
     return content.isPresent();
   }
@@ -120,15 +120,15 @@ public record SealedMessage(byte[] bytes) {
    * key ID and wrapped key.
    */
   public SealedMessage withContent(byte[] content, byte[] key) {
-    byte[] encrypted = AesGcm.encrypt(key, content, new byte[0]);
+    byte[] nonceAndCiphertext = AesGcm.encrypt(key, content, new byte[0]);
     int nonceBytes = ProtobufMessage.parse(bytes).bytes(BlobInfoField.IV).length;
     return new SealedMessage(
-        ProtobufMessage.replace(
+        ProtobufMessage.replaceFields(
             bytes,
             Map.of(
                 BlobInfoField.CIPHERTEXT,
-                Arrays.copyOfRange(encrypted, nonceBytes, encrypted.length),
+                Arrays.copyOfRange(nonceAndCiphertext, nonceBytes, nonceAndCiphertext.length),
                 BlobInfoField.IV,
-                Arrays.copyOf(encrypted, nonceBytes))));
+                Arrays.copyOf(nonceAndCiphertext, nonceBytes))));
   }
 }

@@ -19,17 +19,18 @@ public final class ShamirShares {
     if (shares.size() == 1) {
       return shares.getFirst().clone();
     }
-    int[] x = shares.stream().mapToInt(share -> share[share.length - 1] & 0xff).toArray();
-    if (Arrays.stream(x).distinct().count() < x.length) {
+    int[] xCoordinates =
+        shares.stream().mapToInt(share -> share[share.length - 1] & 0xff).toArray();
+    if (Arrays.stream(xCoordinates).distinct().count() < xCoordinates.length) {
       throw new WrongKeyException("An unseal key was entered twice. Enter each key only once.");
     }
     byte[] key = new byte[KEY_BYTES];
-    for (int i = 0; i < x.length; i++) {
+    for (int i = 0; i < xCoordinates.length; i++) {
       // The weight is this share's Lagrange polynomial at 0.
       int weight = 1;
-      for (int other : x) {
-        if (other != x[i]) {
-          weight = multiply(weight, multiply(other, inverse(other ^ x[i])));
+      for (int otherX : xCoordinates) {
+        if (otherX != xCoordinates[i]) {
+          weight = multiply(weight, multiply(otherX, inverse(otherX ^ xCoordinates[i])));
         }
       }
       for (int position = 0; position < KEY_BYTES; position++) {

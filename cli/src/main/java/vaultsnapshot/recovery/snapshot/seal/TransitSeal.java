@@ -29,34 +29,35 @@ import vaultsnapshot.vault.VaultVariables;
  * Decrypts and encrypts through the transit engine of the Vault server that auto-unseals a cluster.
  * Messages of a transit seal have no AES key, because the engine encrypts their content directly.
  *
- * @param variables the environment variables, which name the transit server and the transit key,
- *     because a snapshot contains neither
- * @param beforeUse receives the transit key's name and the server's address before each request to
- *     decrypt
+ * @param environmentVariables the environment variables, which name the transit server and the
+ *     transit key, because a snapshot contains neither
+ * @param announceKey receives the transit key's name and the server's address before each request
+ *     to decrypt
  */
-record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
+record TransitSeal(Map<String, String> environmentVariables, Consumer<String> announceKey)
     implements SealKeyUnwrapper {
-  static final String PREFIX = "VAULT_TRANSIT_SEAL_";
-  private static final String NAME = "\\w[\\w.@-]*";
+  static final String VARIABLE_PREFIX = "VAULT_TRANSIT_SEAL_";
+  private static final String NAME_REGEX = "\\w[\\w.@-]*";
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /** Matches the transit engine's errors for a ciphertext from a different key. */
-  private static final Pattern OTHER_KEY =
+  private static final Pattern WRONG_KEY_ERROR_PATTERN =
       Pattern.compile("authentication failed|invalid ciphertext|too new");
 
-  private record Settings(VaultSettings server, Secret token, String mount, List<String> keys) {}
+  private record Settings(
+      VaultSettings server, Secret token, String mountPath, List<String> keyNames) {}
 
-  private record Decrypted(String key, String base64) {
+  private record Decrypted(String keyName, String plaintextBase64) {
     @Override
     public String toString() {
-      return "content that " + key + " decrypted";
+      return "content that " + keyName + " decrypted";
     }
   }
 
   @Override
   public String wrongKeyAdvice() {
     return "This transit key doesn't decrypt the snapshot. Set %sKEY_NAME to the key_name in the cluster's seal stanza. If you have switched keys since the snapshot, list both names: OLD_KEY,NEW_KEY."
-        .formatted(PREFIX);
+        .formatted(VARIABLE_PREFIX);
   }
 
   @Override
@@ -65,37 +66,40 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
   }
 
   @Override
-  public Optional<byte[]> decrypt(SealedMessage message, byte[] none) throws IOException {
-    return decrypt(settings(), message).map(found -> Base64.getDecoder().decode(found.base64()));
+  public Optional<byte[]> decrypt(SealedMessage message, byte[] unusedAesKey) throws IOException {
+    return decrypt(parseSettings(), message)
+        .map(decryption -> Base64.getDecoder().decode(decryption.plaintextBase64()));
   }
 
   @Override
-  public SealedMessage encrypt(SealedMessage like, byte[] content, byte[] none) throws IOException {
-    Settings settings = settings();
-    String key =
-        decrypt(settings, like)
+  public SealedMessage encrypt(SealedMessage template, byte[] content, byte[] unusedAesKey)
+      throws IOException {
+    Settings settings = parseSettings();
+    String keyName =
+        decrypt(settings, template)
             .orElseThrow(() ->
                 new UnavailableKeyException(
                     "The transit key no longer decrypts the snapshot. Check whether someone replaced the key on the transit server while this command was running."))
-            .key();
+            .keyName();
     Secret plaintext = new Secret(Base64.getEncoder().encodeToString(content));
-    VaultResponse response = send(settings, "encrypt/" + key, "plaintext", plaintext);
-    return like.withCiphertext(field(response, "ciphertext").getBytes(StandardCharsets.UTF_8));
+    VaultResponse response = send(settings, "encrypt/" + keyName, "plaintext", plaintext);
+    return template.withCiphertext(
+        requireDataField(response, "ciphertext").getBytes(StandardCharsets.UTF_8));
   }
 
   @Override
-  public boolean needDifferentKeys(SealedMessage one, SealedMessage other) throws IOException {
-    Settings settings = settings();
-    return !decrypt(settings, one)
-        .map(Decrypted::key)
-        .equals(decrypt(settings, other).map(Decrypted::key));
+  public boolean needDifferentKeys(SealedMessage message, SealedMessage other) throws IOException {
+    Settings settings = parseSettings();
+    return !decrypt(settings, message)
+        .map(Decrypted::keyName)
+        .equals(decrypt(settings, other).map(Decrypted::keyName));
   }
 
   /** Returns the name of the key that decrypts a message, if the user has configured several. */
-  Optional<String> keyAmongSeveral(SealedMessage message) throws IOException {
-    Settings settings = settings();
-    return settings.keys().size() > 1
-        ? decrypt(settings, message).map(Decrypted::key)
+  Optional<String> findKeyNameAmongSeveral(SealedMessage message) throws IOException {
+    Settings settings = parseSettings();
+    return settings.keyNames().size() > 1
+        ? decrypt(settings, message).map(Decrypted::keyName)
         : Optional.empty();
   }
 
@@ -106,12 +110,12 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
    */
   private Optional<Decrypted> decrypt(Settings settings, SealedMessage message) throws IOException {
     Secret ciphertext = new Secret(new String(message.ciphertext(), StandardCharsets.UTF_8));
-    for (String key : message.isTransit() ? settings.keys() : List.<String>of()) {
-      beforeUse.accept(
-          "transit key %s at %s".formatted(key, settings.server().addresses().getFirst()));
-      VaultResponse response = send(settings, "decrypt/" + key, "ciphertext", ciphertext);
-      if (response.status() != 400 || !OTHER_KEY.matcher(response.body()).find()) {
-        return Optional.of(new Decrypted(key, field(response, "plaintext")));
+    for (String keyName : message.isTransit() ? settings.keyNames() : List.<String>of()) {
+      announceKey.accept(
+          "transit key %s at %s".formatted(keyName, settings.server().addresses().getFirst()));
+      VaultResponse response = send(settings, "decrypt/" + keyName, "ciphertext", ciphertext);
+      if (response.status() != 400 || !WRONG_KEY_ERROR_PATTERN.matcher(response.body()).find()) {
+        return Optional.of(new Decrypted(keyName, requireDataField(response, "plaintext")));
       }
     }
     return Optional.empty();
@@ -120,7 +124,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
   private static VaultResponse send(Settings settings, String path, String field, Secret value)
       throws IOException {
     VaultRequest request =
-        VaultRequest.of(VaultOperation.TRANSIT_SEAL, "/v1/" + settings.mount() + "/" + path)
+        VaultRequest.of(VaultOperation.TRANSIT_SEAL, "/v1/" + settings.mountPath() + "/" + path)
             .withToken(settings.token())
             .withBody(Json.of(field, value.value()), value);
     try (VaultClient server = new VaultClient(settings.server(), Instant.now().plus(TIMEOUT))) {
@@ -134,49 +138,53 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
     }
   }
 
-  private static String field(VaultResponse response, String name) throws UnavailableKeyException {
+  private static String requireDataField(VaultResponse response, String name)
+      throws UnavailableKeyException {
     return response
         .json()
         .flatMap(json -> Json.object(json, "data"))
         .flatMap(data -> Json.printableText(data, name))
         .filter(text -> text.matches("(vault:v\\d+:)?[A-Za-z0-9+/]+={0,2}"))
-        .orElseThrow(
-            () -> new UnavailableKeyException(response.toException(advice(response)).getMessage()));
+        .orElseThrow(() ->
+            new UnavailableKeyException(
+                response.toException(failureAdvice(response)).getMessage()));
   }
 
-  private static String advice(VaultResponse response) {
+  private static String failureAdvice(VaultResponse response) {
     return response.body().contains("too old")
         ? "Decryption requires an older version of the transit key, which is disabled. On the transit server,"
             + " lower the key's min_decryption_version."
         : ("Check that the transit server is unsealed and has the key, and that %sTOKEN has"
                 + " the 'update' capability on %s.")
-            .formatted(PREFIX, response.request().path().substring("/v1/".length()));
+            .formatted(VARIABLE_PREFIX, response.request().path().substring("/v1/".length()));
   }
 
   /**
    * Reads the transit server's settings from the {@code VAULT_TRANSIT_SEAL_*} variables. It never
    * falls back to {@code VAULT_ADDR} or {@code VAULT_TOKEN}, which belong to a different server.
    */
-  private Settings settings() throws UnavailableKeyException {
-    Map<String, String> own = new HashMap<>(variables);
-    own.keySet().removeIf(name -> name.startsWith("VAULT_"));
-    variables.forEach((name, value) -> {
-      if (name.startsWith(PREFIX)) {
-        own.put("VAULT_" + name.substring(PREFIX.length()), value);
+  private Settings parseSettings() throws UnavailableKeyException {
+    Map<String, String> transitVariables = new HashMap<>(environmentVariables);
+    transitVariables.keySet().removeIf(name -> name.startsWith("VAULT_"));
+    environmentVariables.forEach((name, value) -> {
+      if (name.startsWith(VARIABLE_PREFIX)) {
+        transitVariables.put("VAULT_" + name.substring(VARIABLE_PREFIX.length()), value);
       }
     });
-    Environment environment = new Environment(own, new InputProblems());
-    environment.required("VAULT_ADDR", "the address of the server with the transit key");
+    Environment environment = new Environment(transitVariables, new InputProblems());
+    environment.textOrReportMissing("VAULT_ADDR", "the address of the server with the transit key");
     String token =
-        environment.required("VAULT_TOKEN", "a token with permission to use the transit key");
-    String keys = environment.required("VAULT_KEY_NAME", "the seal's key_name").replace(" ", "");
+        environment.textOrReportMissing(
+            "VAULT_TOKEN", "a token with permission to use the transit key");
+    String keyNames =
+        environment.textOrReportMissing("VAULT_KEY_NAME", "the seal's key_name").replace(" ", "");
     String mount = environment.text("VAULT_MOUNT_PATH").orElse("transit").replaceAll("^/|/$", "");
-    if (!keys.matches("|%s(,%s)*".formatted(NAME, NAME))) {
+    if (!keyNames.matches("|%s(,%s)*".formatted(NAME_REGEX, NAME_REGEX))) {
       environment
           .problems()
           .add("VAULT_KEY_NAME", "is invalid. Set it to one key name, or two separated by a comma");
     }
-    if (!mount.matches("%s(/%s)*".formatted(NAME, NAME))) {
+    if (!mount.matches("%s(/%s)*".formatted(NAME_REGEX, NAME_REGEX))) {
       environment
           .problems()
           .add("VAULT_MOUNT_PATH", "is invalid. Set it to a path such as transit or team/transit");
@@ -185,7 +193,7 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
       environment.problems().throwIfAny("Configuration error");
       VaultSettings server = VaultVariables.settings(environment);
       environment.problems().throwIfAny("Configuration error");
-      return new Settings(server, new Secret(token), mount, List.of(keys.split(",", -1)));
+      return new Settings(server, new Secret(token), mount, List.of(keyNames.split(",", -1)));
     } catch (InvalidInputException invalid) {
       throw new UnavailableKeyException(
           "To decrypt, the CLI needs access to the Vault server that provides transit auto-unseal. "
@@ -202,6 +210,6 @@ record TransitSeal(Map<String, String> variables, Consumer<String> beforeUse)
   }
 
   private static String withTransitVariableNames(String message) {
-    return message.replaceAll("\\bVAULT_", PREFIX);
+    return message.replaceAll("\\bVAULT_", VARIABLE_PREFIX);
   }
 }

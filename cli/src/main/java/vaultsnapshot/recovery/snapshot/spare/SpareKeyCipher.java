@@ -33,7 +33,7 @@ final class SpareKeyCipher {
     byte[] salt = new byte[SALT_BYTES];
     RANDOM.nextBytes(salt);
     Base64.Encoder base64 = Base64.getEncoder();
-    SpareKey header =
+    SpareKey unfinishedSpareKey =
         new SpareKey(
             now.truncatedTo(ChronoUnit.SECONDS).toString(),
             storedRootKey.keyId(),
@@ -43,21 +43,22 @@ final class SpareKeyCipher {
             Sha256.hex(storedRecoveryKey.bytes()),
             base64.encodeToString(salt),
             "");
-    byte[] key = derive(header, recoveryKey);
-    byte[] encrypted = AesGcm.encrypt(key, rootKey, header.additionalAuthenticatedData());
+    byte[] key = deriveWrappingKey(unfinishedSpareKey, recoveryKey);
+    byte[] encryptedRootKey =
+        AesGcm.encrypt(key, rootKey, unfinishedSpareKey.additionalAuthenticatedData());
     Arrays.fill(key, (byte) 0);
-    return header.withEncryptedRootKey(base64.encodeToString(encrypted));
+    return unfinishedSpareKey.withEncryptedRootKey(base64.encodeToString(encryptedRootKey));
   }
 
   /** Returns the root key, or nothing if the recovery keys are wrong or a field was changed. */
-  static Optional<byte[]> decrypt(SpareKey spare, byte[] recoveryKey) {
-    byte[] key = derive(spare, recoveryKey);
+  static Optional<byte[]> decrypt(SpareKey spareKey, byte[] recoveryKey) {
+    byte[] key = deriveWrappingKey(spareKey, recoveryKey);
     Optional<byte[]> rootKey =
         AesGcm.decrypt(
             key,
-            Base64.getDecoder().decode(spare.encryptedRootKey()),
+            Base64.getDecoder().decode(spareKey.encryptedRootKey()),
             0,
-            spare.additionalAuthenticatedData());
+            spareKey.additionalAuthenticatedData());
     Arrays.fill(key, (byte) 0);
     return rootKey;
   }
@@ -66,11 +67,12 @@ final class SpareKeyCipher {
    * Derives a 32-byte key with HKDF-SHA256 (RFC 5869). The recovery key isn't used directly,
    * because Vault itself uses it as an AES key during a migration to a Shamir seal.
    */
-  private static byte[] derive(SpareKey spare, byte[] recoveryKey) {
-    byte[] extracted = Sha256.hmac(Base64.getDecoder().decode(spare.salt()), recoveryKey);
+  private static byte[] deriveWrappingKey(SpareKey spareKey, byte[] recoveryKey) {
+    byte[] pseudorandomKey = Sha256.hmac(Base64.getDecoder().decode(spareKey.salt()), recoveryKey);
     byte[] key =
-        Sha256.hmac(extracted, (SpareKey.LABEL + "\1").getBytes(StandardCharsets.US_ASCII));
-    Arrays.fill(extracted, (byte) 0);
+        Sha256.hmac(
+            pseudorandomKey, (SpareKey.FORMAT_LABEL + "\1").getBytes(StandardCharsets.US_ASCII));
+    Arrays.fill(pseudorandomKey, (byte) 0);
     return key;
   }
 }

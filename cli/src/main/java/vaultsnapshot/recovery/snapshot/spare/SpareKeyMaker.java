@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * combined recovery key that it read from the snapshot.
  */
 public final class SpareKeyMaker implements AutoCloseable {
-  private static final String RECOVERY_CONFIG = "core/recovery-config";
+  private static final String RECOVERY_CONFIG_ENTRY = "core/recovery-config";
 
   private final OpenSnapshot snapshot;
   private final SealedMessage storedRecoveryKey;
@@ -40,16 +40,17 @@ public final class SpareKeyMaker implements AutoCloseable {
    */
   public SpareKeyMaker(OpenSnapshot snapshot) throws IOException {
     this.snapshot = snapshot;
-    byte[] config = snapshot.coreEntries().getOrDefault(RECOVERY_CONFIG, new byte[] {'{', '}'});
+    byte[] config =
+        snapshot.coreEntries().getOrDefault(RECOVERY_CONFIG_ENTRY, new byte[] {'{', '}'});
     threshold =
-        StoredJson.read(RECOVERY_CONFIG, config, RecoveryConfig.class).threshold().orElse(0);
-    byte[] stored = snapshot.coreEntries().get(SealFingerprint.RECOVERY_KEY);
-    if (stored == null || threshold < 1) {
+        StoredJson.read(RECOVERY_CONFIG_ENTRY, config, RecoveryConfig.class).threshold().orElse(0);
+    byte[] recoveryKeyEntry = snapshot.coreEntries().get(SealFingerprint.RECOVERY_KEY_PATH);
+    if (recoveryKeyEntry == null || threshold < 1) {
       throw new ExplainedException(
           "The cluster has no recovery keys, which are required to encrypt a spare key."
               + " Generate recovery keys, take a backup, and try again.");
     }
-    storedRecoveryKey = new SealedMessage(stored);
+    storedRecoveryKey = new SealedMessage(recoveryKeyEntry);
     Seal seal = snapshot.sealKeys().rootKeySeal();
     if (!snapshot.isAuthentic()
         || !seal.hasSameTypeAndKeyId(snapshot.sealKeys().checksumsSeal())
@@ -86,29 +87,31 @@ public final class SpareKeyMaker implements AutoCloseable {
    * @throws WrongKeyException if the shares aren't the cluster's recovery keys
    */
   public SpareKey make(List<byte[]> shares, Instant now) throws IOException {
-    byte[] combined = ShamirShares.combine(shares);
-    boolean areRight = MessageDigest.isEqual(combined, recoveryKey);
-    Arrays.fill(combined, (byte) 0);
-    if (!areRight) {
+    byte[] combinedKey = ShamirShares.combine(shares);
+    boolean sharesMatch = MessageDigest.isEqual(combinedKey, recoveryKey);
+    Arrays.fill(combinedKey, (byte) 0);
+    if (!sharesMatch) {
       throw new WrongKeyException(
           "These aren't the recovery keys that the cluster had when the snapshot was"
               + " taken. Check for typos. If you have rekeyed since then, take a new backup"
               + " first.");
     }
-    byte[] rootKey = SealedSnapshot.parseRootKey(snapshot.keyMaterial().rootKeys());
+    byte[] rootKey = SealedSnapshot.parseRootKey(snapshot.keyMaterial().rootKeyJson());
     try {
-      SpareKey made =
+      SpareKey newKey =
           SpareKeyCipher.encrypt(
               now,
-              snapshot.sealKeys().rootKeySeal().message(),
+              snapshot.sealKeys().rootKeySeal().sealedMessage(),
               storedRecoveryKey,
               threshold,
               rootKey,
               recoveryKey);
       // Test the serialized key, so that an unusable file is noticed now and not during an outage.
-      SpareKey read = SpareKey.fromJson("that was just made", made.toJson());
-      new SpareKeys(new SealedSnapshot(snapshot.archive()), List.of(read)).unseal(shares).close();
-      return read;
+      SpareKey reparsedKey = SpareKey.fromJson("that was just made", newKey.toJson());
+      new SpareKeys(new SealedSnapshot(snapshot.archive()), List.of(reparsedKey))
+          .unseal(shares)
+          .close();
+      return reparsedKey;
     } finally {
       Arrays.fill(rootKey, (byte) 0);
     }

@@ -33,14 +33,16 @@ public final class SpareKeys {
   /**
    * Selects the spare keys whose KMS key encrypted both the snapshot's root key and its checksums.
    */
-  public SpareKeys(SealedSnapshot snapshot, List<SpareKey> all) throws IOException {
+  public SpareKeys(SealedSnapshot snapshot, List<SpareKey> spareKeys) throws IOException {
     this.snapshot = snapshot;
     Seal seal = snapshot.seal();
-    String ofChecksums = snapshot.sealOfChecksums().keyId();
+    String checksumsKeyId = snapshot.sealOfChecksums().keyId();
     this.candidates =
-        all.stream()
-            .filter(spare ->
-                seal.allowsSpareKey() && spare.isFor(seal.keyId()) && spare.isFor(ofChecksums))
+        spareKeys.stream()
+            .filter(spareKey ->
+                seal.allowsSpareKey()
+                    && spareKey.isForKmsKey(seal.keyId())
+                    && spareKey.isForKmsKey(checksumsKeyId))
             .toList();
   }
 
@@ -62,15 +64,15 @@ public final class SpareKeys {
    * a ciphertext from someone else's key.
    */
   public boolean kmsWorks(SealKeyUnwrapper kms) throws IOException {
-    Set<String> tried = new HashSet<>();
-    for (SpareKey spare : candidates) {
+    Set<String> triedCiphertexts = new HashSet<>();
+    for (SpareKey spareKey : candidates) {
       try {
-        if (tried.add(spare.kmsKeyArn() + " " + spare.kmsCiphertext())) {
-          byte[] ciphertext = Base64.getDecoder().decode(spare.kmsCiphertext());
-          Arrays.fill(kms.unwrap(spare.kmsKeyArn(), ciphertext), (byte) 0);
+        if (triedCiphertexts.add(spareKey.kmsKeyArn() + " " + spareKey.kmsCiphertext())) {
+          byte[] ciphertext = Base64.getDecoder().decode(spareKey.kmsCiphertext());
+          Arrays.fill(kms.unwrap(spareKey.kmsKeyArn(), ciphertext), (byte) 0);
           return true;
         }
-      } catch (UnavailableKeyException | DamagedArchiveException notThisOne) {
+      } catch (UnavailableKeyException | DamagedArchiveException rejectedByKms) {
         // KMS also rejects the ciphertext of a modified spare key, so try the next one.
       }
     }
@@ -86,18 +88,18 @@ public final class SpareKeys {
    */
   public OpenSnapshot unseal(List<byte[]> shares) throws IOException {
     byte[] recoveryKey = ShamirShares.combine(shares);
-    boolean openedAny = false;
+    boolean decryptedAnySpareKey = false;
     try {
-      for (SpareKey spare : candidates) {
-        Optional<byte[]> rootKey = SpareKeyCipher.decrypt(spare, recoveryKey);
+      for (SpareKey spareKey : candidates) {
+        Optional<byte[]> rootKey = SpareKeyCipher.decrypt(spareKey, recoveryKey);
         try {
           if (rootKey.isPresent()) {
-            openedAny = true;
+            decryptedAnySpareKey = true;
             return snapshot.unsealWithRootKey(rootKey.get());
           }
-        } catch (DamagedArchiveException otherRootKey) {
-          if (hasRootKeyOfSnapshot(spare)) {
-            throw otherRootKey;
+        } catch (DamagedArchiveException unsealFailure) {
+          if (hasRootKeyOfSnapshot(spareKey)) {
+            throw unsealFailure;
           }
         } finally {
           rootKey.ifPresent(key -> Arrays.fill(key, (byte) 0));
@@ -106,11 +108,12 @@ public final class SpareKeys {
     } finally {
       Arrays.fill(recoveryKey, (byte) 0);
     }
-    throw new WrongKeyException(advice(openedAny).formatted(describeCreationTimes()));
+    throw new WrongKeyException(
+        wrongKeyAdviceFormat(decryptedAnySpareKey).formatted(describeCreationTimes()));
   }
 
-  private String advice(boolean openedAny) {
-    if (!openedAny) {
+  private String wrongKeyAdviceFormat(boolean decryptedAnySpareKey) {
+    if (!decryptedAnySpareKey) {
       return "These recovery keys don't unlock your spare key. Check for typos, and use the recovery keys that were valid when you ran 'vault-snapshot spare-key' (%s). If they are correct, the spare key file has been modified.";
     }
     return candidates.stream().anyMatch(this::hasRootKeyOfSnapshot)
@@ -118,8 +121,10 @@ public final class SpareKeys {
         : "Your recovery keys are correct, but your spare key can't decrypt this snapshot, because it holds a different root key (for example, from before a rekey). If KMS still works, run 'vault-snapshot spare-key' again. Otherwise, use a snapshot taken close to %s.";
   }
 
-  private boolean hasRootKeyOfSnapshot(SpareKey spare) {
-    return spare.rootKeyEntrySha256().equals(snapshot.sha256(SealFingerprint.ROOT_KEY));
+  private boolean hasRootKeyOfSnapshot(SpareKey spareKey) {
+    return spareKey
+        .rootKeyEntrySha256()
+        .equals(snapshot.sha256OfEntry(SealFingerprint.ROOT_KEY_PATH));
   }
 
   /**
@@ -127,8 +132,9 @@ public final class SpareKeys {
    * snapshot was taken.
    */
   public boolean hasRecoveryKeysOfSnapshot() {
-    String stored = snapshot.sha256(SealFingerprint.RECOVERY_KEY);
-    return candidates.stream().anyMatch(spare -> spare.recoveryKeyEntrySha256().equals(stored));
+    String recoveryKeyHash = snapshot.sha256OfEntry(SealFingerprint.RECOVERY_KEY_PATH);
+    return candidates.stream()
+        .anyMatch(spareKey -> spareKey.recoveryKeyEntrySha256().equals(recoveryKeyHash));
   }
 
   /**
@@ -136,9 +142,10 @@ public final class SpareKeys {
    * If none has it, returns those of all spare keys for the snapshot's KMS key.
    */
   public String describeCreationTimes() {
-    List<SpareKey> fitting = candidates.stream().filter(this::hasRootKeyOfSnapshot).toList();
+    List<SpareKey> matchingKeys = candidates.stream().filter(this::hasRootKeyOfSnapshot).toList();
     return InputProblems.joinFirstTen(
-        (fitting.isEmpty() ? candidates : fitting).stream().map(SpareKey::createdAt).toList(),
+        (matchingKeys.isEmpty() ? candidates : matchingKeys)
+            .stream().map(SpareKey::createdAt).toList(),
         ", ");
   }
 }

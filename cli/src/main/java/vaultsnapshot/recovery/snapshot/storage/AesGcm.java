@@ -19,7 +19,7 @@ public final class AesGcm {
   public static final int NONCE_BYTES = 12;
   private static final int TAG_BYTES = 16;
   private static final SecureRandom RANDOM = new SecureRandom();
-  private static final Set<Integer> KEY_BYTES = Set.of(16, 24, 32);
+  private static final Set<Integer> VALID_KEY_LENGTHS = Set.of(16, 24, 32);
 
   /**
    * Each thread's cipher for decryption. It is reused, because creating a cipher takes longer than
@@ -45,15 +45,16 @@ public final class AesGcm {
    */
   public static Optional<byte[]> decrypt(
       byte[] key, byte[] message, int start, byte[] additionalData) {
-    int ciphertext = start + NONCE_BYTES;
-    if (message.length < ciphertext + TAG_BYTES || !KEY_BYTES.contains(key.length)) {
+    int ciphertextStart = start + NONCE_BYTES;
+    if (message.length < ciphertextStart + TAG_BYTES || !VALID_KEY_LENGTHS.contains(key.length)) {
       return Optional.empty();
     }
     try {
-      byte[] nonce = Arrays.copyOfRange(message, start, ciphertext);
+      byte[] nonce = Arrays.copyOfRange(message, start, ciphertextStart);
       Cipher cipher = init(DECRYPTOR.get(), Cipher.DECRYPT_MODE, key, nonce, additionalData);
-      return Optional.of(cipher.doFinal(message, ciphertext, message.length - ciphertext));
-    } catch (AEADBadTagException wrong) {
+      return Optional.of(
+          cipher.doFinal(message, ciphertextStart, message.length - ciphertextStart));
+    } catch (AEADBadTagException authenticationFailure) {
       return Optional.empty();
     } catch (GeneralSecurityException impossible) {
       throw new IllegalStateException("Every Java platform has AES-GCM", impossible);
@@ -66,18 +67,18 @@ public final class AesGcm {
    */
   static boolean isAuthentic(byte[] key, ByteBuffer message, byte[] additionalData) {
     int length = message.remaining() - NONCE_BYTES;
-    if (length < TAG_BYTES || !KEY_BYTES.contains(key.length)) {
+    if (length < TAG_BYTES || !VALID_KEY_LENGTHS.contains(key.length)) {
       return false;
     }
     byte[] content = length <= ZEROS.length ? SCRATCH.get() : new byte[length];
     try {
       int start = message.arrayOffset() + message.position();
-      int ciphertext = start + NONCE_BYTES;
-      byte[] nonce = Arrays.copyOfRange(message.array(), start, ciphertext);
+      int ciphertextStart = start + NONCE_BYTES;
+      byte[] nonce = Arrays.copyOfRange(message.array(), start, ciphertextStart);
       init(DECRYPTOR.get(), Cipher.DECRYPT_MODE, key, nonce, additionalData)
-          .doFinal(message.array(), ciphertext, length, content);
+          .doFinal(message.array(), ciphertextStart, length, content);
       return true;
-    } catch (AEADBadTagException wrong) {
+    } catch (AEADBadTagException authenticationFailure) {
       return false;
     } catch (GeneralSecurityException impossible) {
       throw new IllegalStateException("Every Java platform has AES-GCM", impossible);
@@ -91,8 +92,8 @@ public final class AesGcm {
    * slower than a copy.
    */
   static void erase(byte[] content, int length) {
-    for (int at = 0; at < length; at += ZEROS.length) {
-      System.arraycopy(ZEROS, 0, content, at, Math.min(ZEROS.length, length - at));
+    for (int offset = 0; offset < length; offset += ZEROS.length) {
+      System.arraycopy(ZEROS, 0, content, offset, Math.min(ZEROS.length, length - offset));
     }
   }
 

@@ -23,15 +23,15 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.StorageEntryField;
 public final class EntryReader implements Closeable {
 
   private final ArchiveContent archive;
-  private byte[] bytes = {};
+  private byte[] entryBytes = {};
 
   /**
    * Whether the last call of {@code next} stopped at an entry beyond its prefix. The following call
    * must then examine that entry before it reads another.
    */
-  private boolean isAhead;
+  private boolean hasPendingEntry;
 
-  private ProtobufMessage entry = ProtobufMessage.parse(bytes);
+  private ProtobufMessage entry = ProtobufMessage.parse(entryBytes);
   private byte[] key = {};
 
   /**
@@ -60,15 +60,15 @@ public final class EntryReader implements Closeable {
    * key beyond the prefix.
    */
   public boolean next(String prefix) throws IOException {
-    byte[] wanted = prefix.getBytes(StandardCharsets.UTF_8);
-    while (isAhead || read()) {
-      int length = Math.min(key.length, wanted.length);
-      int order = Arrays.compareUnsigned(key, 0, length, wanted, 0, wanted.length);
-      isAhead = order > 0;
-      if (order >= 0) {
-        return order == 0;
+    byte[] prefixBytes = prefix.getBytes(StandardCharsets.UTF_8);
+    while (hasPendingEntry || readNextEntry()) {
+      int length = Math.min(key.length, prefixBytes.length);
+      int comparison = Arrays.compareUnsigned(key, 0, length, prefixBytes, 0, prefixBytes.length);
+      hasPendingEntry = comparison > 0;
+      if (comparison >= 0) {
+        return comparison == 0;
       }
-      archive.skipTowards(wanted);
+      archive.skipTowards(prefixBytes);
     }
     return false;
   }
@@ -90,17 +90,17 @@ public final class EntryReader implements Closeable {
    * an optimization: some of them may still be returned.
    */
   public void trySkipPrefix(String prefix) {
-    byte[] end = prefix.getBytes(StandardCharsets.UTF_8);
-    end[end.length - 1]++;
-    archive.skipTowards(end);
+    byte[] keyAfterPrefix = prefix.getBytes(StandardCharsets.UTF_8);
+    keyAfterPrefix[keyAfterPrefix.length - 1]++;
+    archive.skipTowards(keyAfterPrefix);
   }
 
-  private boolean read() throws IOException {
-    Optional<byte[]> next = archive.readEntry();
-    if (next.isPresent()) {
-      bytes = next.get();
+  private boolean readNextEntry() throws IOException {
+    Optional<byte[]> nextEntry = archive.readEntry();
+    if (nextEntry.isPresent()) {
+      entryBytes = nextEntry.get();
       try {
-        entry = ProtobufMessage.parse(bytes);
+        entry = ProtobufMessage.parse(entryBytes);
       } catch (BufferUnderflowException otherFormat) {
         throw new DamagedArchiveException(
             "its Vault data (state.bin) contains an entry that can't be parsed");
@@ -108,7 +108,7 @@ public final class EntryReader implements Closeable {
       key = entry.bytes(StorageEntryField.KEY);
       keyText = null;
     }
-    return next.isPresent();
+    return nextEntry.isPresent();
   }
 
   /**
@@ -121,7 +121,7 @@ public final class EntryReader implements Closeable {
 
   /** Returns the current entry as a serialized protobuf message, with its key and its value. */
   public byte[] serializedEntry() {
-    return bytes;
+    return entryBytes;
   }
 
   public String key() {

@@ -25,7 +25,7 @@ public final class Keyring implements AutoCloseable {
   /**
    * The storage key of the entry that holds the keyring. That entry is encrypted with the root key.
    */
-  public static final String ENTRY = "core/keyring";
+  public static final String ENTRY_KEY = "core/keyring";
 
   /**
    * The size of an encrypted value's header: the term (number) of the encryption key, and one byte
@@ -37,11 +37,11 @@ public final class Keyring implements AutoCloseable {
    * The format version that this class writes. From this version on, the storage key is the AES-GCM
    * additional authenticated data.
    */
-  private static final byte VERSION = 2;
+  private static final byte FORMAT_VERSION = 2;
 
-  private final Map<Integer, byte[]> keys = new HashMap<>();
+  private final Map<Integer, byte[]> keysByTerm = new HashMap<>();
 
-  private record Stored(@SerializedName("Keys") List<Key> keys) {}
+  private record StoredKeyring(@SerializedName("Keys") List<Key> keys) {}
 
   private record Key(@SerializedName("Term") int term, @SerializedName("Value") String value) {
     /** Returns only the term, so that logs never contain the encryption key. */
@@ -50,7 +50,7 @@ public final class Keyring implements AutoCloseable {
       return "key " + term;
     }
 
-    byte[] bytes(String entryKey) throws ExplainedException {
+    byte[] decodeValue(String entryKey) throws ExplainedException {
       try {
         return Base64.getDecoder().decode(value);
       } catch (IllegalArgumentException notBase64) {
@@ -60,19 +60,19 @@ public final class Keyring implements AutoCloseable {
   }
 
   public Keyring(byte[] entry, byte[] rootKey) throws IOException {
-    byte[] json = decrypt(ENTRY, entry, rootKey);
-    for (Key key : StoredJson.read(ENTRY, json, Stored.class).keys()) {
-      keys.put(key.term(), key.bytes(ENTRY));
+    byte[] json = decrypt(ENTRY_KEY, entry, rootKey);
+    for (Key key : StoredJson.read(ENTRY_KEY, json, StoredKeyring.class).keys()) {
+      keysByTerm.put(key.term(), key.decodeValue(ENTRY_KEY));
     }
     Arrays.fill(json, (byte) 0);
-    if (keys.isEmpty()) {
-      throw StoredJson.unknownFormatError(ENTRY);
+    if (keysByTerm.isEmpty()) {
+      throw StoredJson.unknownFormatError(ENTRY_KEY);
     }
   }
 
   /** Creates an independent copy. Closing either keyring doesn't erase the other's keys. */
   public Keyring(Keyring original) {
-    original.keys.forEach((term, key) -> keys.put(term, key.clone()));
+    original.keysByTerm.forEach((term, key) -> keysByTerm.put(term, key.clone()));
   }
 
   /**
@@ -80,25 +80,25 @@ public final class Keyring implements AutoCloseable {
    * core/master}, and returns that key. Zeroes {@code content}.
    */
   public static byte[] parseKeyAndErase(String entryKey, byte[] content) throws IOException {
-    byte[] key = StoredJson.read(entryKey, content, Key.class).bytes(entryKey);
+    byte[] key = StoredJson.read(entryKey, content, Key.class).decodeValue(entryKey);
     Arrays.fill(content, (byte) 0);
     return key;
   }
 
   /** Returns the encryption keys by term. The caller must not change them. */
-  Map<Integer, byte[]> keys() {
-    return keys;
+  Map<Integer, byte[]> keysByTerm() {
+    return keysByTerm;
   }
 
   /** Returns whether this keyring has all keys of an earlier one. */
-  public boolean contains(Keyring earlier) {
-    return earlier.keys.entrySet().stream()
-        .allMatch(key -> MessageDigest.isEqual(key.getValue(), keys.get(key.getKey())));
+  public boolean hasAllKeysOf(Keyring earlierKeyring) {
+    return earlierKeyring.keysByTerm.entrySet().stream()
+        .allMatch(key -> MessageDigest.isEqual(key.getValue(), keysByTerm.get(key.getKey())));
   }
 
   public boolean sharesKeyWith(Keyring other) {
-    return other.keys.entrySet().stream()
-        .anyMatch(key -> MessageDigest.isEqual(key.getValue(), keys.get(key.getKey())));
+    return other.keysByTerm.entrySet().stream()
+        .anyMatch(key -> MessageDigest.isEqual(key.getValue(), keysByTerm.get(key.getKey())));
   }
 
   /**
@@ -110,7 +110,7 @@ public final class Keyring implements AutoCloseable {
   }
 
   public byte[] decrypt(String entryKey, byte[] value) throws DamagedArchiveException {
-    byte[] key = keyOf(value);
+    byte[] key = encryptionKeyFor(value);
     if (key == null) {
       throw DamagedArchiveException.unusable(
           entryKey + " isn't encrypted with any key in the cluster's keyring");
@@ -121,12 +121,12 @@ public final class Keyring implements AutoCloseable {
   /** Returns the content of the reader's current entry, or nothing if it doesn't decrypt. */
   public Optional<byte[]> tryDecrypt(EntryReader entry) {
     byte[] value = entry.value();
-    byte[] key = keyOf(value);
+    byte[] key = encryptionKeyFor(value);
     return key == null ? Optional.empty() : tryDecrypt(entry.keyBytes(), value, key);
   }
 
-  private byte @Nullable [] keyOf(byte[] value) {
-    return isEncrypted(value) ? keys.get(ByteBuffer.wrap(value).getInt()) : null;
+  private byte @Nullable [] encryptionKeyFor(byte[] value) {
+    return isEncrypted(value) ? keysByTerm.get(ByteBuffer.wrap(value).getInt()) : null;
   }
 
   public boolean canDecrypt(String entryKey, byte[] value) {
@@ -139,11 +139,11 @@ public final class Keyring implements AutoCloseable {
   }
 
   private boolean canDecrypt(byte[] entryKey, ByteBuffer value) {
-    byte[] key = value.remaining() > HEADER_BYTES ? keys.get(value.getInt()) : null;
+    byte[] key = value.remaining() > HEADER_BYTES ? keysByTerm.get(value.getInt()) : null;
     if (key == null) {
       return false;
     }
-    byte[] additionalData = value.get() < VERSION ? new byte[0] : entryKey;
+    byte[] additionalData = value.get() < FORMAT_VERSION ? new byte[0] : entryKey;
     return AesGcm.isAuthentic(key, value, additionalData);
   }
 
@@ -153,7 +153,7 @@ public final class Keyring implements AutoCloseable {
    */
   public byte[] deriveKey(String purpose) {
     return Sha256.hmac(
-        keys.getOrDefault(Collections.min(keys.keySet()), new byte[0]),
+        keysByTerm.getOrDefault(Collections.min(keysByTerm.keySet()), new byte[0]),
         purpose.getBytes(StandardCharsets.UTF_8));
   }
 
@@ -166,26 +166,26 @@ public final class Keyring implements AutoCloseable {
   }
 
   private byte[] encrypt(byte[] entryKey, byte[] content) {
-    int newest = Collections.max(keys.keySet());
-    return encrypt(entryKey, content, newest, keys.getOrDefault(newest, new byte[0]));
+    int newestTerm = Collections.max(keysByTerm.keySet());
+    return encrypt(entryKey, content, newestTerm, keysByTerm.getOrDefault(newestTerm, new byte[0]));
   }
 
   static byte[] encrypt(byte[] entryKey, byte[] content, int term, byte[] key) {
-    byte[] encrypted = AesGcm.encrypt(key, content, entryKey);
-    return ByteBuffer.allocate(HEADER_BYTES + encrypted.length)
+    byte[] nonceAndCiphertext = AesGcm.encrypt(key, content, entryKey);
+    return ByteBuffer.allocate(HEADER_BYTES + nonceAndCiphertext.length)
         .putInt(term)
-        .put(VERSION)
-        .put(encrypted)
+        .put(FORMAT_VERSION)
+        .put(nonceAndCiphertext)
         .array();
   }
 
   /**
    * Returns the reader's current entry, serialized, with its value encrypted by this keyring
-   * instead of {@code former}. Its size stays the same. A plaintext or damaged entry is returned
-   * unchanged.
+   * instead of {@code formerKeyring}. Its size stays the same. A plaintext or damaged entry is
+   * returned unchanged.
    */
-  public byte[] reencrypt(EntryReader reader, Keyring former) {
-    Optional<byte[]> content = former.tryDecrypt(reader);
+  public byte[] reencrypt(EntryReader reader, Keyring formerKeyring) {
+    Optional<byte[]> content = formerKeyring.tryDecrypt(reader);
     if (content.isEmpty()) {
       return reader.serializedEntry();
     }
@@ -205,12 +205,12 @@ public final class Keyring implements AutoCloseable {
   }
 
   private static Optional<byte[]> tryDecrypt(byte[] entryKey, byte[] value, byte[] key) {
-    byte[] additionalData = value[Integer.BYTES] < VERSION ? new byte[0] : entryKey;
+    byte[] additionalData = value[Integer.BYTES] < FORMAT_VERSION ? new byte[0] : entryKey;
     return AesGcm.decrypt(key, value, HEADER_BYTES, additionalData);
   }
 
   @Override
   public void close() {
-    keys.values().forEach(key -> Arrays.fill(key, (byte) 0));
+    keysByTerm.values().forEach(key -> Arrays.fill(key, (byte) 0));
   }
 }

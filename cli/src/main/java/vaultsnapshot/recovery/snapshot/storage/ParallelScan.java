@@ -21,23 +21,23 @@ public final class ParallelScan {
 
   /** Gives each entry to exactly one call of {@code worker}, and closes the archive. */
   public static void run(ArchiveContent archive, Worker worker) throws IOException {
-    try (EntryReader first = new EntryReader(archive)) {
-      Optional<ArchiveContent> rest = first.archive().split();
-      if (rest.isEmpty()) {
-        worker.read(first);
+    try (EntryReader firstReader = new EntryReader(archive)) {
+      Optional<ArchiveContent> secondHalf = firstReader.archive().split();
+      if (secondHalf.isEmpty()) {
+        worker.read(firstReader);
         return;
       }
       // After a failure, this waits for the other thread. ParallelCalls would interrupt it, which
       // closes the file's channel for every reader of the snapshot.
-      try (EntryReader second = new EntryReader(rest.get());
-          ExecutorService thread = Executors.newSingleThreadExecutor()) {
-        Future<Boolean> other =
-            thread.submit(() -> {
-              worker.read(second);
+      try (EntryReader secondReader = new EntryReader(secondHalf.get());
+          ExecutorService executor = Executors.newSingleThreadExecutor()) {
+        Future<Boolean> secondRead =
+            executor.submit(() -> {
+              worker.read(secondReader);
               return true;
             });
-        worker.read(first);
-        Task.await(other);
+        worker.read(firstReader);
+        Task.await(secondRead);
       }
     } catch (InterruptedException interrupted) {
       // Report the interrupt as a read of the file does.

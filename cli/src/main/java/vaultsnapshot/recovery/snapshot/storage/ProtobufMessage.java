@@ -23,7 +23,7 @@ import vaultsnapshot.core.errors.ExplainedException;
  * files would save little.
  */
 public final class ProtobufMessage {
-  private static final Field MISSING = new Field(0, 0, 0, 0, 0);
+  private static final Field MISSING_FIELD = new Field(0, 0, 0, 0, 0);
 
   private final byte[] bytes;
   private final List<Field> fields = new ArrayList<>(4);
@@ -42,16 +42,16 @@ public final class ProtobufMessage {
     this.position = start;
     while (position < end) {
       int fieldStart = position;
-      int tag = (int) readNumber(end);
-      long number = readNumber(end);
-      int textStart = position;
+      int tag = (int) readVarint(end);
+      long number = readVarint(end);
+      int valueStart = position;
       if ((tag & 7) == 2) {
         if (number < 0 || number > end - position) {
           throw new BufferUnderflowException();
         }
         position += (int) number;
       }
-      fields.add(new Field(tag, number, fieldStart, textStart, position));
+      fields.add(new Field(tag, number, fieldStart, valueStart, position));
     }
   }
 
@@ -91,10 +91,10 @@ public final class ProtobufMessage {
   }
 
   /** Returns the field numbers that occur in this message and match the predicate. */
-  public List<Integer> fieldNumbers(IntPredicate wanted) {
+  public List<Integer> fieldNumbers(IntPredicate numberFilter) {
     List<Integer> numbers = new ArrayList<>(0);
     for (Field field : fields) {
-      if (wanted.test(field.tag() >>> 3)) {
+      if (numberFilter.test(field.tag() >>> 3)) {
         numbers.add(field.tag() >>> 3);
       }
     }
@@ -102,27 +102,27 @@ public final class ProtobufMessage {
   }
 
   public long number(int field) {
-    return last(field << 3).varint();
+    return lastFieldWithTag(field << 3).varint();
   }
 
   public byte[] bytes(int field) {
-    Field text = last(field << 3 | 2);
+    Field text = lastFieldWithTag(field << 3 | 2);
     return Arrays.copyOfRange(bytes, text.start(), text.end());
   }
 
   /** Returns a field's bytes as a range of the message's array, without copying them. */
   ByteBuffer view(int field) {
-    Field text = last(field << 3 | 2);
+    Field text = lastFieldWithTag(field << 3 | 2);
     return ByteBuffer.wrap(bytes, text.start(), text.end() - text.start());
   }
 
   public String text(int field) {
-    Field text = last(field << 3 | 2);
+    Field text = lastFieldWithTag(field << 3 | 2);
     return new String(bytes, text.start(), text.end() - text.start(), StandardCharsets.UTF_8);
   }
 
   public ProtobufMessage message(int field) {
-    Field text = last(field << 3 | 2);
+    Field text = lastFieldWithTag(field << 3 | 2);
     return new ProtobufMessage(bytes, text.start(), text.end());
   }
 
@@ -137,13 +137,13 @@ public final class ProtobufMessage {
     return messages;
   }
 
-  private Field last(int tag) {
+  private Field lastFieldWithTag(int tag) {
     for (int i = fields.size() - 1; i >= 0; i--) {
       if (fields.get(i).tag() == tag) {
         return fields.get(i);
       }
     }
-    return MISSING;
+    return MISSING_FIELD;
   }
 
   /**
@@ -152,14 +152,14 @@ public final class ProtobufMessage {
    *
    * @param fields the new values, by field number
    */
-  public static byte[] replace(byte[] message, Map<Integer, byte[]> fields) {
+  public static byte[] replaceFields(byte[] message, Map<Integer, byte[]> fields) {
     ByteArrayOutputStream copy = new ByteArrayOutputStream();
     for (Field field : parse(message).fields) {
       byte[] replacement = fields.get(field.tag() >>> 3);
       if (replacement == null) {
         copy.write(message, field.tagStart(), field.end() - field.tagStart());
       } else {
-        writeBytes(copy, field.tag() >>> 3, replacement);
+        writeBytesField(copy, field.tag() >>> 3, replacement);
       }
     }
     return copy.toByteArray();
@@ -172,19 +172,20 @@ public final class ProtobufMessage {
 
   /** Returns a copy in which a string field, single or repeated, has exactly these values. */
   public ProtobufMessage withTexts(int field, Collection<String> texts) {
-    return with(field, texts.stream().map(text -> text.getBytes(StandardCharsets.UTF_8)).toList());
+    return withValues(
+        field, texts.stream().map(text -> text.getBytes(StandardCharsets.UTF_8)).toList());
   }
 
   /** Returns a copy in which a message field, single or repeated, has exactly these values. */
   public ProtobufMessage withMessages(int field, Collection<ProtobufMessage> messages) {
-    return with(field, messages.stream().map(ProtobufMessage::toBytes).toList());
+    return withValues(field, messages.stream().map(ProtobufMessage::toBytes).toList());
   }
 
   /** Returns a copy in which the boolean field with this number has the given value. */
   public ProtobufMessage withFlag(int number, boolean value) {
-    ByteArrayOutputStream copy = copyOf(field -> field != number);
-    writeNumber(copy, number << 3);
-    writeNumber(copy, value ? 1 : 0);
+    ByteArrayOutputStream copy = serializeFields(field -> field != number);
+    writeVarint(copy, number << 3);
+    writeVarint(copy, value ? 1 : 0);
     return parse(copy.toByteArray());
   }
 
@@ -192,63 +193,63 @@ public final class ProtobufMessage {
    * Returns a copy in which the field with this number has the value that it has in {@code other}.
    */
   public ProtobufMessage withFieldOf(ProtobufMessage other, int number) {
-    ByteArrayOutputStream copy = copyOf(field -> field != number);
-    copy.writeBytes(other.copyOf(field -> field == number).toByteArray());
+    ByteArrayOutputStream copy = serializeFields(field -> field != number);
+    copy.writeBytes(other.serializeFields(field -> field == number).toByteArray());
     return parse(copy.toByteArray());
   }
 
   /** Returns a copy without the fields that have these numbers. */
-  public ProtobufMessage without(Integer... removed) {
-    Set<Integer> numbers = Set.of(removed);
-    return parse(copyOf(field -> !numbers.contains(field)).toByteArray());
+  public ProtobufMessage withoutFields(Integer... removedNumbers) {
+    Set<Integer> numbers = Set.of(removedNumbers);
+    return parse(serializeFields(field -> !numbers.contains(field)).toByteArray());
   }
 
   public byte[] toBytes() {
-    return copyOf(_ -> true).toByteArray();
+    return serializeFields(_ -> true).toByteArray();
   }
 
-  private ProtobufMessage with(int number, List<byte[]> values) {
-    ByteArrayOutputStream copy = copyOf(field -> field != number);
-    values.forEach(value -> writeBytes(copy, number, value));
+  private ProtobufMessage withValues(int number, List<byte[]> values) {
+    ByteArrayOutputStream copy = serializeFields(field -> field != number);
+    values.forEach(value -> writeBytesField(copy, number, value));
     return parse(copy.toByteArray());
   }
 
-  private ByteArrayOutputStream copyOf(IntPredicate wanted) {
+  private ByteArrayOutputStream serializeFields(IntPredicate numberFilter) {
     ByteArrayOutputStream copy = new ByteArrayOutputStream();
     for (Field field : fields) {
-      if (wanted.test(field.tag() >>> 3)) {
+      if (numberFilter.test(field.tag() >>> 3)) {
         copy.write(bytes, field.tagStart(), field.end() - field.tagStart());
       }
     }
     return copy;
   }
 
-  public static void writeBytes(ByteArrayOutputStream out, int field, byte[] value) {
-    writeNumber(out, field << 3 | 2);
-    writeNumber(out, value.length);
+  public static void writeBytesField(ByteArrayOutputStream out, int field, byte[] value) {
+    writeVarint(out, field << 3 | 2);
+    writeVarint(out, value.length);
     out.writeBytes(value);
   }
 
-  public static void writeNumber(ByteArrayOutputStream out, long number) {
-    long rest = number;
-    for (; rest > 0x7f; rest >>>= 7) {
-      out.write((int) (rest & 0x7f) | 0x80);
+  public static void writeVarint(ByteArrayOutputStream out, long number) {
+    long remainingBits = number;
+    for (; remainingBits > 0x7f; remainingBits >>>= 7) {
+      out.write((int) (remainingBits & 0x7f) | 0x80);
     }
-    out.write((int) rest);
+    out.write((int) remainingBits);
   }
 
-  private long readNumber(int end) {
+  private long readVarint(int end) {
     long number = 0;
     int shift = 0;
-    byte next;
+    byte nextByte;
     do {
       if (position == end) {
         throw new BufferUnderflowException();
       }
-      next = bytes[position++];
-      number |= (next & 0x7fL) << shift;
+      nextByte = bytes[position++];
+      number |= (nextByte & 0x7fL) << shift;
       shift += 7;
-    } while (next < 0);
+    } while (nextByte < 0);
     return number;
   }
 }

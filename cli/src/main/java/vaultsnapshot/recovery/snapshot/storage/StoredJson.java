@@ -52,28 +52,28 @@ public final class StoredJson {
 
   /**
    * Parses the decrypted content of a storage entry as JSON, and deserializes it into a Java record
-   * of the class {@code form}.
+   * of the class {@code recordClass}.
    */
-  public static <T extends Record> T read(String name, byte[] content, Class<T> form)
+  public static <T extends Record> T read(String name, byte[] content, Class<T> recordClass)
       throws IOException {
-    return read(name, parse(name, content), form);
+    return read(name, parse(name, content), recordClass);
   }
 
   /**
-   * Deserializes a JSON object into a Java record of the class {@code form}.
+   * Deserializes a JSON object into a Java record of the class {@code recordClass}.
    *
    * @param name the entry's storage key or the item's path, for the error message
    * @throws ExplainedException if a required field is missing, or a field has the wrong type
    */
-  public static <T extends Record> T read(String name, JsonObject json, Class<T> form)
+  public static <T extends Record> T read(String name, JsonObject json, Class<T> recordClass)
       throws ExplainedException {
     try {
-      return RecordJson.read(json, form);
+      return RecordJson.read(json, recordClass);
     } catch (JsonParseException
         | IllegalStateException
         | IllegalArgumentException
         | UnsupportedOperationException
-        | DateTimeException quotesSecrets) {
+        | DateTimeException errorThatMayQuoteSecrets) {
       throw unknownFormatError(name);
     }
   }

@@ -25,7 +25,7 @@ import vaultsnapshot.core.text.Json;
  * depend on the formula, so it must never change.
  */
 public final class TestCopyKeys {
-  private static final byte[] INFO = "vault-snapshot copy".getBytes(UTF_8);
+  private static final byte[] HKDF_INFO = "vault-snapshot copy".getBytes(UTF_8);
   private static final int KEY_BYTES = 32;
 
   /**
@@ -38,10 +38,10 @@ public final class TestCopyKeys {
   /**
    * Prepares the derivation for the cluster that becomes the copy.
    *
-   * @param ownKey the cluster's combined Shamir key, or its recovery key as stored
+   * @param targetClusterKey the cluster's combined Shamir key, or its recovery key as stored
    */
-  public TestCopyKeys(String clusterId, byte[] ownKey) {
-    salt = Sha256.hmac(clusterId.getBytes(UTF_8), ownKey);
+  public TestCopyKeys(String clusterId, byte[] targetClusterKey) {
+    salt = Sha256.hmac(clusterId.getBytes(UTF_8), targetClusterKey);
   }
 
   /** Returns the key that replaces one of the source's. The caller zeroes it. */
@@ -52,7 +52,7 @@ public final class TestCopyKeys {
               HKDFParameterSpec.ofExtract()
                   .addSalt(salt)
                   .addIKM(sourceKey)
-                  .thenExpand(INFO, KEY_BYTES));
+                  .thenExpand(HKDF_INFO, KEY_BYTES));
     } catch (GeneralSecurityException impossible) {
       throw new IllegalStateException("Java 25 has HKDF", impossible);
     }
@@ -64,12 +64,13 @@ public final class TestCopyKeys {
    * <p>Never accept the reverse, a snapshot whose keys are derived from the cluster's: a copy's
    * administrators know those keys, and could forge snapshots for its source.
    */
-  public boolean holdsDerivedKey(Keyring cluster, Keyring snapshot) {
-    for (Map.Entry<Integer, byte[]> key : snapshot.keys().entrySet()) {
-      byte[] derived = derive(key.getValue());
-      boolean isHeld = MessageDigest.isEqual(derived, cluster.keys().get(key.getKey()));
-      Arrays.fill(derived, (byte) 0);
-      if (isHeld) {
+  public boolean containsDerivedKey(Keyring clusterKeyring, Keyring snapshotKeyring) {
+    for (Map.Entry<Integer, byte[]> key : snapshotKeyring.keysByTerm().entrySet()) {
+      byte[] derivedKey = derive(key.getValue());
+      boolean isInClusterKeyring =
+          MessageDigest.isEqual(derivedKey, clusterKeyring.keysByTerm().get(key.getKey()));
+      Arrays.fill(derivedKey, (byte) 0);
+      if (isInClusterKeyring) {
         return true;
       }
     }
@@ -77,23 +78,26 @@ public final class TestCopyKeys {
   }
 
   /**
-   * Returns the copy's {@value Keyring#ENTRY} as stored, given the source's. Only the rotation
+   * Returns the copy's {@value Keyring#ENTRY_KEY} as stored, given the source's. Only the rotation
    * settings are carried over, because an unknown field could hold a key.
    */
-  public byte[] keyringEntry(byte[] sourceEntry, byte[] sourceRootKey) throws IOException {
-    byte[] content = Keyring.decrypt(Keyring.ENTRY, sourceEntry, sourceRootKey);
+  public byte[] deriveKeyringEntry(byte[] sourceEntry, byte[] sourceRootKey) throws IOException {
+    byte[] content = Keyring.decrypt(Keyring.ENTRY_KEY, sourceEntry, sourceRootKey);
     byte[] rootKey = derive(sourceRootKey);
-    try (Keyring source = new Keyring(sourceEntry, sourceRootKey)) {
+    try (Keyring sourceKeyring = new Keyring(sourceEntry, sourceRootKey)) {
       List<JsonObject> keys =
-          source.keys().entrySet().stream()
+          sourceKeyring.keysByTerm().entrySet().stream()
               .map(key -> storedKey(key.getKey(), derive(key.getValue())))
               .toList();
       JsonObject keyring =
           Json.of("MasterKey", Base64.getEncoder().encodeToString(rootKey), "Keys", keys);
-      Json.object(StoredJson.parse(Keyring.ENTRY, content), "RotationConfig")
+      Json.object(StoredJson.parse(Keyring.ENTRY_KEY, content), "RotationConfig")
           .ifPresent(settings -> keyring.add("RotationConfig", settings));
       return Keyring.encrypt(
-          Keyring.ENTRY.getBytes(UTF_8), keyring.toString().getBytes(UTF_8), ROOT_TERM, rootKey);
+          Keyring.ENTRY_KEY.getBytes(UTF_8),
+          keyring.toString().getBytes(UTF_8),
+          ROOT_TERM,
+          rootKey);
     } finally {
       Arrays.fill(content, (byte) 0);
       Arrays.fill(rootKey, (byte) 0);

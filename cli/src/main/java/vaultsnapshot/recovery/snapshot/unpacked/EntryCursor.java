@@ -14,15 +14,15 @@ final class EntryCursor {
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int MAX_VARINT_BYTES = 10;
 
-  private final StagedFile state;
+  private final StagedFile stateFile;
   private final long sizeBytes;
   private final byte[] buffer = new byte[BUFFER_BYTES];
   private long bufferStart;
   private long bufferEnd;
   private long position;
 
-  EntryCursor(StagedFile state, long sizeBytes) {
-    this.state = state;
+  EntryCursor(StagedFile stateFile, long sizeBytes) {
+    this.stateFile = stateFile;
     this.sizeBytes = sizeBytes;
   }
 
@@ -44,7 +44,7 @@ final class EntryCursor {
     if (entry.length > BUFFER_BYTES) {
       readFully(entry, entry.length);
     } else {
-      System.arraycopy(buffer, fill(entry.length), entry, 0, entry.length);
+      System.arraycopy(buffer, ensureBuffered(entry.length), entry, 0, entry.length);
     }
     position += entry.length;
     return entry;
@@ -57,47 +57,53 @@ final class EntryCursor {
   boolean skipIfIdentical(EntryCursor other) throws IOException {
     long start = position;
     int length = readLength();
-    int count = (int) (position - start) + length;
+    int byteCount = (int) (position - start) + length;
     position = start;
-    if (count > BUFFER_BYTES || count > other.sizeBytes - other.position) {
+    if (byteCount > BUFFER_BYTES || byteCount > other.sizeBytes - other.position) {
       return false;
     }
-    int from = fill(count);
-    int otherFrom = other.fill(count);
-    if (!Arrays.equals(buffer, from, from + count, other.buffer, otherFrom, otherFrom + count)) {
+    int bufferIndex = ensureBuffered(byteCount);
+    int otherBufferIndex = other.ensureBuffered(byteCount);
+    if (!Arrays.equals(
+        buffer,
+        bufferIndex,
+        bufferIndex + byteCount,
+        other.buffer,
+        otherBufferIndex,
+        otherBufferIndex + byteCount)) {
       return false;
     }
-    position += count;
-    other.position += count;
+    position += byteCount;
+    other.position += byteCount;
     return true;
   }
 
   private int readLength() throws IOException {
-    int at = fill(MAX_VARINT_BYTES);
+    int bufferIndex = ensureBuffered(MAX_VARINT_BYTES);
     int length = 0;
-    for (int shift = 0, next = -1; next < 0; shift += 7, position++) {
-      next = buffer[at++];
-      length |= (int) ((next & 0x7fL) << shift);
+    for (int shift = 0, nextByte = -1; nextByte < 0; shift += 7, position++) {
+      nextByte = buffer[bufferIndex++];
+      length |= (int) ((nextByte & 0x7fL) << shift);
     }
     return length;
   }
 
   /**
-   * Buffers the next {@code count} bytes, or the rest of the file if that is less. Returns the
+   * Buffers the next {@code byteCount} bytes, or the rest of the file if that is less. Returns the
    * buffer index of the first byte.
    */
-  private int fill(int count) throws IOException {
-    if (position + count > bufferEnd && bufferEnd < sizeBytes) {
-      int available = (int) Math.min(BUFFER_BYTES, sizeBytes - position);
-      readFully(buffer, available);
+  private int ensureBuffered(int byteCount) throws IOException {
+    if (position + byteCount > bufferEnd && bufferEnd < sizeBytes) {
+      int bytesToRead = (int) Math.min(BUFFER_BYTES, sizeBytes - position);
+      readFully(buffer, bytesToRead);
       bufferStart = position;
-      bufferEnd = position + available;
+      bufferEnd = position + bytesToRead;
     }
     return (int) (position - bufferStart);
   }
 
-  private void readFully(byte[] target, int count) throws IOException {
-    if (state.openAt(position).readNBytes(target, 0, count) < count) {
+  private void readFully(byte[] target, int byteCount) throws IOException {
+    if (stateFile.openAt(position).readNBytes(target, 0, byteCount) < byteCount) {
       throw new IOException(
           "The temporary copy of the snapshot on this machine is incomplete. Run the command again");
     }

@@ -9,13 +9,13 @@ import vaultsnapshot.core.archive.EntryHead;
  * it.
  */
 public final class EntryOrderCheck {
-  private byte[] previous = {};
+  private byte[] previousKey = {};
   private boolean isAscending = true;
 
   /** Notes the next entry's storage key. The caller must not change it afterwards. */
   public void add(byte[] key) {
-    isAscending &= Arrays.compareUnsigned(previous, key) < 0;
-    previous = key;
+    isAscending &= Arrays.compareUnsigned(previousKey, key) < 0;
+    previousKey = key;
   }
 
   void add(EntryHead entry, long entryBytes) {

@@ -42,8 +42,8 @@ public final class UnpackedArchive {
   private static final int MAX_HEADERS_BYTES = 32;
 
   private final StagedFile stateFile;
-  private final EntryOrderCheck order = new EntryOrderCheck();
-  private final NavigableMap<byte[], Long> index = new TreeMap<>(Arrays::compareUnsigned);
+  private final EntryOrderCheck orderCheck = new EntryOrderCheck();
+  private final NavigableMap<byte[], Long> sparseIndex = new TreeMap<>(Arrays::compareUnsigned);
   private final List<Long> stripeStarts = new ArrayList<>(List.of(0L));
   private final String metaJson;
   private final Instant time;
@@ -52,7 +52,7 @@ public final class UnpackedArchive {
   private final byte[] sums;
   private final byte[] sealedSums;
   private final List<String> unknownContent;
-  private long nextIndexed;
+  private long nextIndexedOffset;
 
   /**
    * Reads, verifies and unpacks an archive. Doesn't close the stream.
@@ -79,18 +79,18 @@ public final class UnpackedArchive {
 
   private void addToIndex(EntryHead entry, long offset, long entryBytes) throws IOException {
     EntryLimit.requireWithinLimit(entryBytes);
-    order.add(entry, entryBytes);
-    if (offset >= nextIndexed) {
-      index.putIfAbsent(entry.key(), offset);
-      nextIndexed = offset + INDEX_STEP_BYTES;
+    orderCheck.add(entry, entryBytes);
+    if (offset >= nextIndexedOffset) {
+      sparseIndex.putIfAbsent(entry.key(), offset);
+      nextIndexedOffset = offset + INDEX_STEP_BYTES;
     }
     if (offset >= stripeStarts.getLast() + STRIPE_BYTES) {
       stripeStarts.add(offset);
     }
   }
 
-  private long startOfStripe(int number) {
-    return number < stripeStarts.size() ? stripeStarts.get(number) : sizeBytes;
+  private long startOfStripe(int stripeIndex) {
+    return stripeIndex < stripeStarts.size() ? stripeStarts.get(stripeIndex) : sizeBytes;
   }
 
   /**
@@ -111,7 +111,7 @@ public final class UnpackedArchive {
    *
    * @param onPosition receives the pass's current offset in {@code state.bin}
    */
-  public Pass open(LongConsumer onPosition, Runnable onClose) {
+  public Pass startPass(LongConsumer onPosition, Runnable onClose) {
     return new Pass(onPosition, onClose);
   }
 
@@ -120,8 +120,8 @@ public final class UnpackedArchive {
     private final LongConsumer onPosition;
     private final Runnable onClose;
     private final EntryCursor cursor = new EntryCursor(stateFile, sizeBytes);
-    private long nextReport;
-    private int stripe;
+    private long nextReportOffset;
+    private int stripeIndex;
 
     /** The end of the current stripe, or of the file if this pass isn't split. */
     private long stripeEnd = sizeBytes;
@@ -135,7 +135,7 @@ public final class UnpackedArchive {
     @Override
     public Optional<byte[]> readEntry() throws IOException {
       while (cursor.hasEntry() && !isInStripe()) {
-        enterStripe(stripe + 2);
+        enterStripe(stripeIndex + 2);
       }
       if (!cursor.hasEntry()) {
         return Optional.empty();
@@ -147,14 +147,14 @@ public final class UnpackedArchive {
 
     @Override
     public void skipTowards(byte[] key) {
-      Map.Entry<byte[], Long> before = index.lowerEntry(key);
-      if (before != null) {
-        cursor.advanceTo(before.getValue());
+      Map.Entry<byte[], Long> precedingEntry = sparseIndex.lowerEntry(key);
+      if (precedingEntry != null) {
+        cursor.advanceTo(precedingEntry.getValue());
       }
     }
 
     @Override
-    public void skipIdentical(ArchiveContent other) throws IOException {
+    public void skipIdenticalEntries(ArchiveContent other) throws IOException {
       if (other instanceof Pass pass) {
         while (isInStripe() && pass.isInStripe() && cursor.skipIfIdentical(pass.cursor)) {
           reportPosition();
@@ -178,15 +178,15 @@ public final class UnpackedArchive {
     }
 
     private void enterStripe(int number) {
-      stripe = number;
+      stripeIndex = number;
       stripeEnd = startOfStripe(number + 1);
       cursor.advanceTo(startOfStripe(number));
     }
 
     private void reportPosition() {
-      if (cursor.position() >= nextReport) {
+      if (cursor.position() >= nextReportOffset) {
         onPosition.accept(cursor.position());
-        nextReport = cursor.position() + INDEX_STEP_BYTES;
+        nextReportOffset = cursor.position() + INDEX_STEP_BYTES;
       }
     }
 
@@ -203,7 +203,7 @@ public final class UnpackedArchive {
      * skips.
      */
     public boolean isAscending() {
-      return order.isAscending();
+      return orderCheck.isAscending();
     }
 
     @Override

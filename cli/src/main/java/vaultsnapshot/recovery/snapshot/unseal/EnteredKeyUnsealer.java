@@ -30,7 +30,7 @@ final class EnteredKeyUnsealer implements AutoCloseable {
   private final RememberedKeys staticKeys = new RememberedKeys();
 
   /** The IDs of the static seal keys that the user has skipped, which aren't asked for again. */
-  private final Set<String> skippedIds = new HashSet<>();
+  private final Set<String> skippedKeyIds = new HashSet<>();
 
   EnteredKeyUnsealer(UnsealDialog dialog) {
     this.dialog = dialog;
@@ -38,33 +38,33 @@ final class EnteredKeyUnsealer implements AutoCloseable {
 
   OpenSnapshot unseal(SealedSnapshot snapshot, KeyRequest.Owner owner)
       throws IOException, InterruptedException {
-    for (RememberedKeys known : List.of(lastKeys, clusterKeys)) {
+    for (RememberedKeys rememberedKeys : List.of(lastKeys, clusterKeys)) {
       try {
-        if (!known.isEmpty()) {
-          return snapshot.unseal(known.get());
+        if (!rememberedKeys.isEmpty()) {
+          return snapshot.unseal(rememberedKeys.get());
         }
-      } catch (WrongKeyException otherKeys) {
+      } catch (WrongKeyException wrongKeys) {
         // Try the other keys, or ask the user.
       }
     }
-    OpenSnapshot opened =
+    OpenSnapshot openSnapshot =
         snapshot.seal().isShamir()
             ? dialog.ask(
-                KeyRequest.unsealKeys(owner, snapshot.requiredUnsealKeys())
-                    .about(snapshot.location(), snapshot.takenAt()),
+                KeyRequest.unsealKeys(owner, snapshot.unsealThreshold())
+                    .withSubject(snapshot.location(), snapshot.takenAt()),
                 snapshot::unseal)
             : unsealStatic(snapshot, owner);
     (owner == KeyRequest.Owner.RUNNING_CLUSTER ? clusterKeys : lastKeys)
-        .replace(opened.unsealKeys());
-    return opened;
+        .replace(openSnapshot.unsealKeys());
+    return openSnapshot;
   }
 
   private OpenSnapshot unsealStatic(SealedSnapshot snapshot, KeyRequest.Owner owner)
       throws IOException, InterruptedException {
     List<byte[]> keys = new ArrayList<>();
     try {
-      for (String id : snapshot.staticKeyIds()) {
-        keys.add(staticKey(snapshot, id, owner));
+      for (String keyId : snapshot.staticKeyIds()) {
+        keys.add(findOrAskForStaticKey(snapshot, keyId, owner));
       }
       return snapshot.unseal(keys);
     } finally {
@@ -76,14 +76,14 @@ final class EnteredKeyUnsealer implements AutoCloseable {
    * Returns the static seal key with this ID, and prompts for it unless it was already entered. The
    * caller zeroes the result.
    */
-  byte[] staticKey(SealedSnapshot snapshot, String id, KeyRequest.Owner owner)
+  byte[] findOrAskForStaticKey(SealedSnapshot snapshot, String keyId, KeyRequest.Owner owner)
       throws IOException, InterruptedException {
     try {
-      return snapshot.staticKey(id, staticKeys.get()).clone();
+      return snapshot.requireStaticKey(keyId, staticKeys.get()).clone();
     } catch (WrongKeyException notYetEntered) {
       return dialog.ask(
-          KeyRequest.staticKey(owner, id).about(snapshot.location(), snapshot.takenAt()),
-          entered -> snapshot.staticKey(id, remember(entered)).clone());
+          KeyRequest.staticKey(owner, keyId).withSubject(snapshot.location(), snapshot.takenAt()),
+          enteredKeys -> snapshot.requireStaticKey(keyId, rememberAndGetAll(enteredKeys)).clone());
     }
   }
 
@@ -93,29 +93,29 @@ final class EnteredKeyUnsealer implements AutoCloseable {
    */
   Optional<OpenSnapshot> unsealWithFormerKey(SealedSnapshot snapshot)
       throws IOException, InterruptedException {
-    String id = snapshot.seal().keyId();
+    String keyId = snapshot.seal().keyId();
     if (hasStaticKeyOf(snapshot)) {
       return Optional.of(snapshot.unseal(staticKeys.get()));
     }
-    if (skippedIds.contains(id)) {
+    if (skippedKeyIds.contains(keyId)) {
       return Optional.empty();
     }
-    dialog.show(new UnsealNotice.NeedsFormerKey(snapshot.takenAt(), id));
-    Optional<OpenSnapshot> opened =
+    dialog.show(new UnsealNotice.NeedsFormerKey(snapshot.takenAt(), keyId));
+    Optional<OpenSnapshot> openSnapshot =
         dialog.askOrSkip(
-            KeyRequest.staticKey(KeyRequest.Owner.SNAPSHOT, id),
-            entered -> snapshot.unseal(remember(entered)));
-    if (opened.isPresent()) {
-      lastKeys.replace(opened.get().unsealKeys());
+            KeyRequest.staticKey(KeyRequest.Owner.SNAPSHOT, keyId),
+            enteredKeys -> snapshot.unseal(rememberAndGetAll(enteredKeys)));
+    if (openSnapshot.isPresent()) {
+      lastKeys.replace(openSnapshot.get().unsealKeys());
     } else {
-      skippedIds.add(id);
+      skippedKeyIds.add(keyId);
     }
-    return opened;
+    return openSnapshot;
   }
 
   /** Remembers the newly entered keys, and returns all static keys entered so far. */
-  private List<byte[]> remember(List<byte[]> entered) {
-    staticKeys.add(entered);
+  private List<byte[]> rememberAndGetAll(List<byte[]> enteredKeys) {
+    staticKeys.add(enteredKeys);
     return staticKeys.get();
   }
 
@@ -125,7 +125,7 @@ final class EnteredKeyUnsealer implements AutoCloseable {
    */
   private boolean hasStaticKeyOf(SealedSnapshot snapshot) throws IOException {
     try {
-      snapshot.staticKey(snapshot.seal().keyId(), staticKeys.get());
+      snapshot.requireStaticKey(snapshot.seal().keyId(), staticKeys.get());
       return true;
     } catch (WrongKeyException notEntered) {
       return false;

@@ -19,15 +19,15 @@ final class RememberedKeys {
     return keys.isEmpty();
   }
 
-  void replace(List<byte[]> others) {
-    List<byte[]> copies = others.stream().map(byte[]::clone).toList();
+  void replace(List<byte[]> newKeys) {
+    List<byte[]> copies = newKeys.stream().map(byte[]::clone).toList();
     erase();
     keys = copies;
   }
 
-  void add(List<byte[]> more) {
-    for (byte[] key : more) {
-      if (keys.stream().noneMatch(known -> Arrays.equals(known, key))) {
+  void add(List<byte[]> extraKeys) {
+    for (byte[] key : extraKeys) {
+      if (keys.stream().noneMatch(rememberedKey -> Arrays.equals(rememberedKey, key))) {
         keys = Stream.concat(keys.stream(), Stream.of(key.clone())).toList();
       }
     }

@@ -15,7 +15,7 @@ public interface SpareKeySource {
    *     key than the snapshot's
    * @param adviceIfNone the advice to show to the user if no spare key was found
    */
-  record Found(List<SpareKey> keys, String adviceIfNone) {}
+  record FoundSpareKeys(List<SpareKey> keys, String adviceIfNone) {}
 
-  Found find(SealedSnapshot snapshot) throws IOException, InterruptedException;
+  FoundSpareKeys find(SealedSnapshot snapshot) throws IOException, InterruptedException;
 }

@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.spare.SpareKeys;
 final class SpareKeyUnsealer implements AutoCloseable {
   private final UnsealDialog dialog;
   private final SpareKeySource source;
-  private final RememberedKeys lastKeys = new RememberedKeys();
+  private final RememberedKeys lastRecoveryKeys = new RememberedKeys();
 
   SpareKeyUnsealer(UnsealDialog dialog, SpareKeySource source) {
     this.dialog = dialog;
@@ -33,82 +33,84 @@ final class SpareKeyUnsealer implements AutoCloseable {
    * cluster's KMS key turns out to work. A spare key skips the tamper check, so a forger could
    * otherwise avoid that check by making KMS fail for one snapshot.
    *
-   * @param failure the error message that says why KMS didn't decrypt the snapshot
+   * @param failureMessage the error message that says why KMS didn't decrypt the snapshot
    */
   Optional<OpenSnapshot> unsealUnlessKmsWorks(
-      SealKeyUnwrapper kms, SealedSnapshot snapshot, String failure)
+      SealKeyUnwrapper kms, SealedSnapshot snapshot, String failureMessage)
       throws IOException, InterruptedException {
-    SpareKeys spares = find(snapshot, failure);
-    if (spares.kmsWorks(kms)) {
+    SpareKeys spareKeys = requireSpareKeys(snapshot, failureMessage);
+    if (spareKeys.kmsWorks(kms)) {
       return Optional.empty();
     }
-    if (lastKeys.isEmpty()) {
-      dialog.show(new UnsealNotice.KmsFailed(failure));
+    if (lastRecoveryKeys.isEmpty()) {
+      dialog.show(new UnsealNotice.KmsFailed(failureMessage));
     }
-    return Optional.of(unseal(snapshot, spares));
+    return Optional.of(unseal(snapshot, spareKeys));
   }
 
   boolean wasUsed() {
-    return !lastKeys.isEmpty();
+    return !lastRecoveryKeys.isEmpty();
   }
 
   /**
    * Decrypts a snapshot with a spare key even if KMS works, to rehearse the loss of the KMS key.
    */
-  OpenSnapshot rehearse(SealedSnapshot snapshot) throws IOException, InterruptedException {
+  OpenSnapshot unsealForRehearsal(SealedSnapshot snapshot)
+      throws IOException, InterruptedException {
     SpareKeyMaker.requireKms(snapshot.seal());
-    String ifNone =
+    String noSpareKeyMessage =
         "The snapshot can't be decrypted without KMS, because no spare key was found. A spare key is a copy of Vault's root key, encrypted with your recovery keys. You must create it in advance: run 'vault-snapshot spare-key' while the KMS key still works.";
-    return unseal(snapshot, find(snapshot, ifNone));
+    return unseal(snapshot, requireSpareKeys(snapshot, noSpareKeyMessage));
   }
 
   /**
    * Returns the spare keys for a snapshot's KMS key, and fails if there are none.
    *
-   * @param failure the start of the error message if no such spare key is found
+   * @param failureMessage the start of the error message if no such spare key is found
    */
-  private SpareKeys find(SealedSnapshot snapshot, String failure)
+  private SpareKeys requireSpareKeys(SealedSnapshot snapshot, String failureMessage)
       throws IOException, InterruptedException {
-    SpareKeySource.Found found = source.find(snapshot);
-    if (found.keys().isEmpty()) {
-      throw new ExplainedException(failure + "\n" + found.adviceIfNone());
+    SpareKeySource.FoundSpareKeys searchResult = source.find(snapshot);
+    if (searchResult.keys().isEmpty()) {
+      throw new ExplainedException(failureMessage + "\n" + searchResult.adviceIfNone());
     }
-    SpareKeys fitting = new SpareKeys(snapshot, found.keys());
-    if (fitting.isEmpty()) {
-      List<String> kmsKeys = found.keys().stream().map(SpareKey::kmsKeyArn).distinct().toList();
+    SpareKeys matchingKeys = new SpareKeys(snapshot, searchResult.keys());
+    if (matchingKeys.isEmpty()) {
+      List<String> kmsKeyArns =
+          searchResult.keys().stream().map(SpareKey::kmsKeyArn).distinct().toList();
       throw new ExplainedException(
           "%s\nYour spare keys can't decrypt this snapshot either. They work only for snapshots sealed with the KMS key %s, and this one has a different KMS key. It may come from another cluster, predate a key change, or be forged. Use another snapshot."
-              .formatted(failure, InputProblems.joinFirstTen(kmsKeys, ", ")));
+              .formatted(failureMessage, InputProblems.joinFirstTen(kmsKeyArns, ", ")));
     }
-    return fitting;
+    return matchingKeys;
   }
 
-  private OpenSnapshot unseal(SealedSnapshot snapshot, SpareKeys spares)
+  private OpenSnapshot unseal(SealedSnapshot snapshot, SpareKeys spareKeys)
       throws IOException, InterruptedException {
-    if (!lastKeys.isEmpty()) {
+    if (!lastRecoveryKeys.isEmpty()) {
       try {
-        OpenSnapshot opened = spares.unseal(lastKeys.get());
+        OpenSnapshot openSnapshot = spareKeys.unseal(lastRecoveryKeys.get());
         dialog.show(new UnsealNotice.UsedSpareKeyAgain(snapshot.source()));
-        return opened;
-      } catch (WrongKeyException otherKeys) {
+        return openSnapshot;
+      } catch (WrongKeyException wrongKeys) {
         // Fall through, and ask the user for the keys.
       }
     }
     dialog.show(new UnsealNotice.UsesSpareKey(snapshot.source()));
-    if (!spares.hasRecoveryKeysOfSnapshot()) {
-      dialog.show(new UnsealNotice.RecoveryKeysReplaced(spares.describeCreationTimes()));
+    if (!spareKeys.hasRecoveryKeysOfSnapshot()) {
+      dialog.show(new UnsealNotice.RecoveryKeysReplaced(spareKeys.describeCreationTimes()));
     }
     return dialog.ask(
-        KeyRequest.recoveryKeys(KeyRequest.Owner.SNAPSHOT, spares.thresholds()),
+        KeyRequest.recoveryKeys(KeyRequest.Owner.SNAPSHOT, spareKeys.thresholds()),
         shares -> {
-          OpenSnapshot opened = spares.unseal(shares);
-          lastKeys.replace(shares);
-          return opened;
+          OpenSnapshot openSnapshot = spareKeys.unseal(shares);
+          lastRecoveryKeys.replace(shares);
+          return openSnapshot;
         });
   }
 
   @Override
   public void close() {
-    lastKeys.erase();
+    lastRecoveryKeys.erase();
   }
 }

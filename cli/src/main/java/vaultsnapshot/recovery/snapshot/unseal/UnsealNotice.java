@@ -39,5 +39,5 @@ public sealed interface UnsealNotice {
    * No spare key was created with the recovery keys that were valid when the snapshot was taken.
    * The user must enter the recovery keys from the time when a spare key was created.
    */
-  record RecoveryKeysReplaced(String timesOfSpareKeys) implements UnsealNotice {}
+  record RecoveryKeysReplaced(String creationTimesText) implements UnsealNotice {}
 }

@@ -21,10 +21,10 @@ import vaultsnapshot.recovery.snapshot.products.TransitBackups;
  * Compares single items from a snapshot with the running cluster that the snapshot was taken from.
  * Each comparison includes an action that writes the item through the API.
  *
- * @param live the running cluster's mount that contains the items
+ * @param liveMount the running cluster's mount that contains the items
  */
-public record ApiComparer(LiveMount live, SourceAndTargetProducts products) {
-  private static final Map<String, Pattern> RECORDS =
+public record ApiComparer(LiveMount liveMount, SourceAndTargetProducts products) {
+  private static final Map<String, Pattern> SUPPORTED_KEYS_BY_KIND =
       Map.of(
           "system", Pattern.compile("(?s)(password_)?policy/.+|workflows/.+|quotas/config"),
           "transit", Pattern.compile("(?s)policy/.+"),
@@ -33,9 +33,9 @@ public record ApiComparer(LiveMount live, SourceAndTargetProducts products) {
   /**
    * Returns whether {@link #compare} supports an item, given its mount and its main storage record.
    */
-  public static boolean supports(Mount mount, ParsedStorageKey record) {
-    Pattern names = RECORDS.get(ItemTable.kindOf(mount));
-    return names != null && names.matcher(record.relativeKey()).matches();
+  public static boolean supports(Mount mount, ParsedStorageKey parsedKey) {
+    Pattern supportedKeys = SUPPORTED_KEYS_BY_KIND.get(ItemTable.kindOf(mount));
+    return supportedKeys != null && supportedKeys.matcher(parsedKey.relativeKey()).matches();
   }
 
   /**
@@ -44,27 +44,31 @@ public record ApiComparer(LiveMount live, SourceAndTargetProducts products) {
    * @param item the stored item, or empty for settings that have no storage record and so have
    *     their default values
    */
-  public LiveComparison compare(ParsedStorageKey record, Optional<StoredItem> item)
+  public LiveComparison compare(ParsedStorageKey parsedKey, Optional<StoredItem> item)
       throws IOException, InterruptedException {
-    String name = record.itemName();
+    String name = parsedKey.itemName();
     JsonObject stored =
-        item.isPresent() ? item.get().json() : record.type().fieldRules().defaults();
-    if (record.isTransitKey()) {
-      return TransitComparer.compare(live, name, backupOf(item.orElseThrow()));
+        item.isPresent() ? item.get().json() : parsedKey.type().fieldRules().defaults();
+    if (parsedKey.isTransitKey()) {
+      return TransitComparer.compare(liveMount, name, backupOf(item.orElseThrow()));
     }
-    return live.typeAndVersion().equals("pki")
-        ? PkiComparer.compare(live, name, stored)
-        : SystemComparer.compare(live, products, name, stored);
+    return liveMount.typeAndVersion().equals("pki")
+        ? PkiComparer.compare(liveMount, name, stored)
+        : SystemComparer.compare(liveMount, products, name, stored);
   }
 
   private JsonObject backupOf(StoredItem key) throws IOException {
-    String archive =
+    String archiveKey =
         key.parsedKey().mountStoragePrefix()
             + key.parsedKey().relativeKey().replaceFirst("^policy/", "archive/");
-    Optional<LazyContent<byte[]>> versions =
-        Optional.ofNullable(key.records().get(archive)).map(content -> () -> content);
-    return TransitBackups.backup(
-        key.path(), key.json(), versions, products.fromOpenBao(), products.toOpenBao());
+    Optional<LazyContent<byte[]>> archiveContent =
+        Optional.ofNullable(key.records().get(archiveKey)).map(content -> () -> content);
+    return TransitBackups.buildBackup(
+        key.path(),
+        key.json(),
+        archiveContent,
+        products.isSourceOpenBao(),
+        products.isTargetOpenBao());
   }
 
   /**
@@ -77,13 +81,14 @@ public record ApiComparer(LiveMount live, SourceAndTargetProducts products) {
       throws IOException, InterruptedException {
     if (type.form() == RecordType.Form.TUNING) {
       return MountSettings.compare(
-          new Mount(mount.entry().table(), type.fieldRules().unflatten(fields)), live);
+          new Mount(mount.entry().table(), type.fieldRules().unflatten(fields)), liveMount);
     }
-    String name = type.form() == RecordType.Form.AUTOPILOT ? Autopilot.NAME : "config";
-    JsonObject all = type.fieldRules().defaults();
-    all.asMap().putAll(fields.asMap());
-    return new JsonItem(all, FieldRules.ofApi().withDefaults(type.fieldRules().defaults()))
-        .asSettings(name, live)
+    String name = type.form() == RecordType.Form.AUTOPILOT ? Autopilot.API_PATH : "config";
+    JsonObject fieldsWithDefaults = type.fieldRules().defaults();
+    fieldsWithDefaults.asMap().putAll(fields.asMap());
+    return new JsonItem(
+            fieldsWithDefaults, FieldRules.forApiFormat().addDefaults(type.fieldRules().defaults()))
+        .asSettings(name, liveMount)
         .comparer()
         .compare(name);
   }

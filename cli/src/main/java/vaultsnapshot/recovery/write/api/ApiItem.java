@@ -36,26 +36,27 @@ public record ApiItem(
     /**
      * Compares the item with the running cluster.
      *
-     * @param target the path to compare with, relative to the mount in the running cluster. It
+     * @param targetPath the path to compare with, relative to the mount in the running cluster. It
      *     differs from the item's name if the user recovers to another path with {@code --to}
      */
-    LiveComparison compare(String target) throws IOException, InterruptedException;
+    LiveComparison compare(String targetPath) throws IOException, InterruptedException;
   }
 
   /**
    * Returns a copy of this item whose comparisons also report fields that can't be recovered.
    *
-   * @param fields supplies the notes about those fields, which must be derived from the snapshot
-   *     alone
+   * @param omissionNotes supplies the notes about those fields, which must be derived from the
+   *     snapshot alone
    */
-  public ApiItem withOmissions(LazyContent<List<Note>> fields) {
+  public ApiItem withOmissions(LazyContent<List<Note>> omissionNotes) {
     return new ApiItem(
         name,
-        target -> {
-          LiveComparison live = comparer.compare(target);
-          return live.with(live.difference().withOmissions(fields.read()));
+        targetPath -> {
+          LiveComparison comparison = comparer.compare(targetPath);
+          return comparison.withDifference(
+              comparison.difference().withOmissions(omissionNotes.read()));
         },
-        () -> differenceInNewEngine.read().withOmissions(fields.read()),
+        () -> differenceInNewEngine.read().withOmissions(omissionNotes.read()),
         sharedPathSuffix);
   }
 }

@@ -12,7 +12,7 @@ import java.util.Set;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
-import vaultsnapshot.recovery.compare.Ids;
+import vaultsnapshot.recovery.compare.IdScanner;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.plan.FieldDiffs;
@@ -27,7 +27,7 @@ import vaultsnapshot.recovery.tasks.Receiver;
 public final class JsonItem {
   private final JsonObject wanted;
   private final FieldRules rules;
-  private final Set<String> omitted = new HashSet<>();
+  private final Set<String> fieldsAbsentWhenUnset = new HashSet<>();
 
   /**
    * Creates an item with the state to recover.
@@ -46,7 +46,7 @@ public final class JsonItem {
    * is missing from a response, the server is assumed not to support it.
    */
   public JsonItem withFieldsAbsentWhenUnset(Collection<String> names) {
-    omitted.addAll(names);
+    fieldsAbsentWhenUnset.addAll(names);
     return this;
   }
 
@@ -57,12 +57,13 @@ public final class JsonItem {
   public ApiItem asSettings(String name, LiveMount engine) {
     return new ApiItem(
         name,
-        target -> {
-          JsonObject live = engine.read(target).orElse(Json.of());
+        targetPath -> {
+          JsonObject live = engine.read(targetPath).orElse(Json.of());
           boolean isUntouched =
               !engine.exists() && rules.differingFields(live, Json.of()).isEmpty();
-          State whenDifferent = isUntouched ? State.MISSING : State.LOSES_VALUE;
-          return compare(Optional.of(live), whenDifferent, body -> engine.write(target, body));
+          State stateIfDifferent = isUntouched ? State.MISSING : State.LOSES_VALUE;
+          return compare(
+              Optional.of(live), stateIfDifferent, body -> engine.write(targetPath, body));
         },
         () ->
             rules.differingFields(wanted, Json.of()).isEmpty()
@@ -77,46 +78,51 @@ public final class JsonItem {
    *     fields that are set only in the server's current item
    */
   public LiveComparison compare(
-      Optional<JsonObject> live, State whenDifferent, Receiver<JsonObject> write) {
+      Optional<JsonObject> live, State stateIfDifferent, Receiver<JsonObject> write) {
     if (live.isEmpty()) {
       return new LiveComparison(
-          Difference.MISSING.withFields(State.MISSING, FieldDiffs.ofCreated(rules, wanted)),
-          ReferenceChange.between(Set.of(), Ids.referencedBy(wanted)),
+          Difference.MISSING.withFields(State.MISSING, FieldDiffs.forRecreatedItem(rules, wanted)),
+          ReferenceChange.between(Set.of(), IdScanner.referencedBy(wanted)),
           () -> write.accept(wanted.deepCopy()));
     }
     return new LiveComparison(
-        differenceTo(live.get(), whenDifferent),
-        ReferenceChange.between(Ids.referencedBy(live.get()), Ids.referencedBy(wanted)),
-        () -> write.accept(withResets(live.get())));
+        differenceTo(live.get(), stateIfDifferent),
+        ReferenceChange.between(IdScanner.referencedBy(live.get()), IdScanner.referencedBy(wanted)),
+        () -> write.accept(fullBodyWithResets(live.get())));
   }
 
-  public Difference differenceTo(JsonObject live, State whenDifferent) {
-    JsonObject known = wantedFieldsSupportedBy(live);
+  public Difference differenceTo(JsonObject live, State stateIfDifferent) {
+    JsonObject supportedFields = wantedFieldsSupportedBy(live);
 
-    List<JsonElement> replaced =
-        rules.differingFields(live, known).stream().map(name -> rules.valueOf(live, name)).toList();
-    return Difference.ofFields(whenDifferent, FieldDiffs.between(rules, live, known))
-        .withLiveValuesHashed(replaced)
+    List<JsonElement> replacedValues =
+        rules.differingFields(live, supportedFields).stream()
+            .map(name -> rules.normalizedValue(live, name))
+            .toList();
+    return Difference.ofFields(stateIfDifferent, FieldDiffs.between(rules, live, supportedFields))
+        .withLiveValuesHashed(replacedValues)
         .withOmissions(
-            IntendedOmission.UNSUPPORTED_FIELDS.noteIfAny(rules.differingFields(wanted, known)));
+            IntendedOmission.UNSUPPORTED_FIELDS.noteListIfAny(
+                rules.differingFields(wanted, supportedFields)));
   }
 
   /**
    * Returns a request body with only the wanted fields that differ from {@code live}, for endpoints
    * that leave omitted fields unchanged.
    */
-  public JsonObject changesTo(JsonObject live) {
+  public JsonObject patchBodyFor(JsonObject live) {
     JsonObject body = new JsonObject();
     for (String name : rules.differingFields(live, wantedFieldsSupportedBy(live))) {
-      JsonElement value = rules.valueOf(wanted, name);
-      body.add(name, value.isJsonNull() ? emptyLike(rules.valueOf(live, name)) : value);
+      JsonElement value = rules.normalizedValue(wanted, name);
+      body.add(
+          name,
+          value.isJsonNull() ? emptyValueOfSameType(rules.normalizedValue(live, name)) : value);
     }
     return body;
   }
 
-  private JsonObject withResets(JsonObject live) {
+  private JsonObject fullBodyWithResets(JsonObject live) {
     JsonObject body = wanted.deepCopy();
-    body.asMap().putAll(changesTo(live).asMap());
+    body.asMap().putAll(patchBodyFor(live).asMap());
     return body;
   }
 
@@ -124,17 +130,19 @@ public final class JsonItem {
    * Returns the wanted fields, without those that this server version or product doesn't support.
    */
   private JsonObject wantedFieldsSupportedBy(JsonObject live) {
-    JsonObject known = wanted.deepCopy();
-    known.keySet().removeIf(name -> !live.has(name) && !omitted.contains(name));
-    return known;
+    JsonObject supportedFields = wanted.deepCopy();
+    supportedFields
+        .keySet()
+        .removeIf(name -> !live.has(name) && !fieldsAbsentWhenUnset.contains(name));
+    return supportedFields;
   }
 
-  private static JsonElement emptyLike(JsonElement value) {
+  private static JsonElement emptyValueOfSameType(JsonElement value) {
     return switch (value) {
       case JsonArray _ -> new JsonArray();
       case JsonObject _ -> new JsonObject();
-      case JsonPrimitive single when single.isBoolean() -> new JsonPrimitive(false);
-      case JsonPrimitive single when single.isNumber() -> new JsonPrimitive(0);
+      case JsonPrimitive primitive when primitive.isBoolean() -> new JsonPrimitive(false);
+      case JsonPrimitive primitive when primitive.isNumber() -> new JsonPrimitive(0);
       default -> new JsonPrimitive("");
     };
   }

@@ -23,15 +23,16 @@ import vaultsnapshot.recovery.snapshot.ServerVersion;
  * KV secret survive a write by {@code recover} or {@code undo}. The secret's wanted settings are
  * written before its value, so they apply to the new version.
  *
- * @param current the secret's metadata settings in the running cluster
- * @param wanted the secret's metadata settings after the write
+ * @param currentSettings the secret's metadata settings in the running cluster
+ * @param wantedSettings the secret's metadata settings after the write
  * @param engineConfig the KV engine's configuration at the time of the write, or an empty object if
  *     it is unknown
  */
-public record KvVersionLimits(JsonObject current, JsonObject wanted, JsonObject engineConfig) {
+public record KvVersionLimits(
+    JsonObject currentSettings, JsonObject wantedSettings, JsonObject engineConfig) {
 
-  public static final List<String> NAMES = List.of("delete_version_after", "max_versions");
-  private static final long DEFAULT_VERSIONS = 10;
+  public static final List<String> FIELD_NAMES = List.of("delete_version_after", "max_versions");
+  private static final long DEFAULT_MAX_VERSIONS = 10;
 
   /**
    * The last OpenBao that is known to apply the higher of the secret's and the mount's {@code
@@ -45,17 +46,20 @@ public record KvVersionLimits(JsonObject current, JsonObject wanted, JsonObject 
    * delete_version_after}.
    */
   public static boolean includesLimitField(List<FieldDiff> fields) {
-    return fields.stream().map(FieldDiff::name).anyMatch(NAMES::contains);
+    return fields.stream().map(FieldDiff::name).anyMatch(FIELD_NAMES::contains);
   }
 
   /**
    * Fails if a KV engine's version limits have changed since planning, because the plan's warnings
    * about lost versions are based on them. Passes if the token may not read the limits.
    */
-  public static void requireAsPlanned(LiveMount mount, JsonObject planned)
+  public static void requireAsPlanned(LiveMount mount, JsonObject plannedConfig)
       throws IOException, InterruptedException {
-    JsonObject live = mount.readConfig();
-    if (!live.isEmpty() && !SecretState.FIELDS.differingFields(NAMES, live, planned).isEmpty()) {
+    JsonObject liveConfig = mount.readConfig();
+    if (!liveConfig.isEmpty()
+        && !SecretState.FIELD_RULES
+            .differingFields(FIELD_NAMES, liveConfig, plannedConfig)
+            .isEmpty()) {
       throw new ExplainedException(
           "The mount's max_versions or delete_version_after has changed since the plan was made. Create a new plan.");
     }
@@ -63,7 +67,7 @@ public record KvVersionLimits(JsonObject current, JsonObject wanted, JsonObject 
 
   /** Returns a note if {@code delete_version_after} will delete the new version. */
   public Optional<Note> expiryNote() {
-    return shorterLifetime(wanted, engineConfig).map(SideEffect.DELETED_AFTER::note);
+    return lifetimeText(wantedSettings, engineConfig).map(SideEffect.DELETED_AFTER::note);
   }
 
   /**
@@ -71,7 +75,7 @@ public record KvVersionLimits(JsonObject current, JsonObject wanted, JsonObject 
    * This is the shorter of the secret's and the engine's {@code delete_version_after}.
    */
   public static Optional<Duration> lifetime(JsonObject own, JsonObject engineConfig) {
-    return shorterLifetime(own, engineConfig).map(KvVersionLimits::parse);
+    return lifetimeText(own, engineConfig).map(KvVersionLimits::parseDuration);
   }
 
   /** An engine stores any negative duration as -1s, which also turns off its secrets' expiry. */
@@ -79,23 +83,24 @@ public record KvVersionLimits(JsonObject current, JsonObject wanted, JsonObject 
     return Json.text(engineConfig, "delete_version_after").equals(Optional.of("-1s"));
   }
 
-  private static Optional<String> shorterLifetime(JsonObject own, JsonObject engineConfig) {
+  private static Optional<String> lifetimeText(JsonObject own, JsonObject engineConfig) {
     if (disablesExpiry(engineConfig)) {
       return Optional.empty();
     }
     return Stream.of(own, engineConfig)
         .flatMap(settings -> Json.text(settings, "delete_version_after").stream())
-        .filter(time -> time.matches("(\\d+h)?(\\d+m)?[\\d.]+s") && !time.equals("0s"))
-        .min(Comparator.comparing(KvVersionLimits::parse));
+        .filter(durationText ->
+            durationText.matches("(\\d+h)?(\\d+m)?[\\d.]+s") && !durationText.equals("0s"))
+        .min(Comparator.comparing(KvVersionLimits::parseDuration));
   }
 
-  private static Duration parse(String time) {
-    return Duration.parse("PT" + time);
+  private static Duration parseDuration(String durationText) {
+    return Duration.parse("PT" + durationText);
   }
 
   /** Returns whether the secret keeps only one version under its current or its wanted settings. */
   boolean keepsOneVersion() {
-    return limitWith(current) == 1 || limitWith(wanted) == 1;
+    return effectiveMaxVersions(currentSettings) == 1 || effectiveMaxVersions(wantedSettings) == 1;
   }
 
   /**
@@ -104,24 +109,24 @@ public record KvVersionLimits(JsonObject current, JsonObject wanted, JsonObject 
    * unknown.
    */
   public boolean losesCurrentVersion() {
-    return engineConfig.isEmpty() ? keepsOneVersion() : limitWith(wanted) == 1;
+    return engineConfig.isEmpty() ? keepsOneVersion() : effectiveMaxVersions(wantedSettings) == 1;
   }
 
   /**
    * Returns whether the current version is known to survive the write of a new one.
    *
-   * @param server reads the server's version, which is rarely needed
+   * @param readServerVersion reads the server's version, which is rarely needed
    */
-  public boolean surelyKeepsCurrentVersion(Task<ServerVersion> server)
+  public boolean surelyKeepsCurrentVersion(Task<ServerVersion> readServerVersion)
       throws IOException, InterruptedException {
     if (keepsOneVersion() || isMaxVersionsUnknown()) {
       return false;
     }
-    long own = Json.wholeNumber(wanted, "max_versions").orElse(0L);
-    if (own == 0 || own == limitWith(wanted)) {
+    long own = Json.wholeNumber(wantedSettings, "max_versions").orElse(0L);
+    if (own == 0 || own == effectiveMaxVersions(wantedSettings)) {
       return true;
     }
-    ServerVersion version = server.run();
+    ServerVersion version = readServerVersion.run();
     return !version.isOpenBao()
         || (version.number().isPresent() && !LAST_WHERE_HIGHER_LIMIT_WINS.isOlderThan(version));
   }
@@ -130,8 +135,9 @@ public record KvVersionLimits(JsonObject current, JsonObject wanted, JsonObject 
    * Returns a warning if the write changes the effective {@code max_versions} to less than the
    * number of versions that the secret has.
    */
-  public Optional<Note> loweredLimitWarning(int versions) {
-    return limitWith(wanted) != limitWith(current) && versions > limitWith(wanted)
+  public Optional<Note> loweredLimitWarning(int versionCount) {
+    return effectiveMaxVersions(wantedSettings) != effectiveMaxVersions(currentSettings)
+            && versionCount > effectiveMaxVersions(wantedSettings)
         ? Optional.of(SideEffect.DESTROYS_VERSIONS.note())
         : Optional.empty();
   }
@@ -140,16 +146,18 @@ public record KvVersionLimits(JsonObject current, JsonObject wanted, JsonObject 
    * Returns a note that lists the old versions that {@code max_versions} removes when a new version
    * is written. Versions that are already destroyed aren't listed.
    */
-  public List<Note> evictionNotes(long currentVersion, int count, LongPredicate isDestroyed) {
+  public List<Note> evictionNotes(
+      long currentVersion, int versionCount, LongPredicate isDestroyed) {
     // If the token can't read the engine's max_versions, infer it: when older versions are already
     // missing, the number of remaining versions is taken as the limit.
     long limit =
-        engineConfig.isEmpty() && count < currentVersion
-            ? Math.min(count, limitWith(wanted))
-            : limitWith(wanted);
-    return SideEffect.EVICTS_VERSIONS.noteIfAny(
+        engineConfig.isEmpty() && versionCount < currentVersion
+            ? Math.min(versionCount, effectiveMaxVersions(wantedSettings))
+            : effectiveMaxVersions(wantedSettings);
+    return SideEffect.EVICTS_VERSIONS.noteListIfAny(
         LongStream.rangeClosed(
-                currentVersion - count + 1, Math.min(currentVersion, currentVersion + 1 - limit))
+                currentVersion - versionCount + 1,
+                Math.min(currentVersion, currentVersion + 1 - limit))
             .filter(isDestroyed.negate())
             .boxed()
             .toList());
@@ -160,10 +168,11 @@ public record KvVersionLimits(JsonObject current, JsonObject wanted, JsonObject 
    * the secret sets no limit of its own and the engine's configuration couldn't be read.
    */
   boolean isMaxVersionsUnknown() {
-    return engineConfig.isEmpty() && Json.wholeNumber(wanted, "max_versions").orElse(0L) == 0;
+    return engineConfig.isEmpty()
+        && Json.wholeNumber(wantedSettings, "max_versions").orElse(0L) == 0;
   }
 
-  private long limitWith(JsonObject own) {
+  private long effectiveMaxVersions(JsonObject own) {
     return maxVersions(own, engineConfig);
   }
 
@@ -177,7 +186,7 @@ public record KvVersionLimits(JsonObject current, JsonObject wanted, JsonObject 
             .mapToLong(settings -> Json.wholeNumber(settings, "max_versions").orElse(0L))
             .max()
             .orElse(0);
-    return limit == 0 ? DEFAULT_VERSIONS : limit;
+    return limit == 0 ? DEFAULT_MAX_VERSIONS : limit;
   }
 
   /** Omits the settings, so that data from the cluster can't end up in logs or error messages. */

@@ -32,10 +32,11 @@ public record LiveMount(DataApi api, String path, JsonObject tableEntry, boolean
     try {
       String prefix = path.startsWith("auth/") ? "auth/" : "";
       return api.read("sys/internal/ui/mounts/" + path)
-          .map(found -> new LiveMount(api, prefix + found.get("path").getAsString(), found, true));
-    } catch (VaultException refused) {
-      if (refused.canRetry()) {
-        throw refused;
+          .map(response ->
+              new LiveMount(api, prefix + response.get("path").getAsString(), response, true));
+    } catch (VaultException failure) {
+      if (failure.canRetry()) {
+        throw failure;
       }
       // Rule out an invalid token as the cause: in that case, this lookup throws an error that says
       // so.
@@ -89,8 +90,8 @@ public record LiveMount(DataApi api, String path, JsonObject tableEntry, boolean
       return read(name);
     }
     String[] parts = name.split("/", 3);
-    JsonObject found = write("lookup/" + parts[0], Json.of(parts[1], parts[2]));
-    return found.isEmpty() ? Optional.empty() : Optional.of(found);
+    JsonObject response = write("lookup/" + parts[0], Json.of(parts[1], parts[2]));
+    return response.isEmpty() ? Optional.empty() : Optional.of(response);
   }
 
   public JsonObject write(String name, JsonObject body)
@@ -110,7 +111,7 @@ public record LiveMount(DataApi api, String path, JsonObject tableEntry, boolean
    * Returns whether the data of another mount can be recovered into this one. Both must have the
    * same type, except that KV v2 also accepts data from KV v1.
    */
-  public boolean accepts(Mount other) {
+  public boolean acceptsDataFrom(Mount other) {
     return typeAndVersion().equals(other.typeAndVersion())
         || (isVersioned() && other.typeAndVersion().equals(Mount.KV_V1));
   }
@@ -121,7 +122,9 @@ public record LiveMount(DataApi api, String path, JsonObject tableEntry, boolean
    */
   private boolean isUnchanged() throws IOException, InterruptedException {
     return find(api, path)
-        .filter(now -> now.uuid().equals(uuid()) && now.typeAndVersion().equals(typeAndVersion()))
+        .filter(currentMount ->
+            currentMount.uuid().equals(uuid())
+                && currentMount.typeAndVersion().equals(typeAndVersion()))
         .isPresent();
   }
 

@@ -21,23 +21,24 @@ import vaultsnapshot.vault.DataApi;
 public record LiveSecretReader(LiveMount engine, String name) {
 
   /** Returns nothing unless the path is inside a KV v2 engine that the token can see. */
-  public static Optional<LiveSecretReader> inKvV2(DataApi api, FullPath path)
+  public static Optional<LiveSecretReader> findInKvV2(DataApi api, FullPath path)
       throws IOException, InterruptedException {
     // Without a snapshot, only a lookup shows which leading segments are a namespace.
     String text = path.text();
-    String own = FullPath.namespacePrefix(api.namespace());
-    int start = text.startsWith(own) ? own.length() : 0;
+    String namespacePrefix = FullPath.namespacePrefix(api.namespace());
+    int start = text.startsWith(namespacePrefix) ? namespacePrefix.length() : 0;
     do {
-      DataApi inner = api.inNamespace(text.substring(0, Math.max(0, start - 1)));
-      String rest = text.substring(start);
+      DataApi namespaceApi = api.inNamespace(text.substring(0, Math.max(0, start - 1)));
+      String pathInNamespace = text.substring(start);
       Optional<LiveMount> engine =
-          Task.runOrEmptyOnPermanentFailure(() -> LiveMount.find(inner, rest))
+          Task.runOrEmptyOnPermanentFailure(() -> LiveMount.find(namespaceApi, pathInNamespace))
               .orElse(Optional.empty())
-              .filter(mount -> rest.startsWith(mount.path()));
+              .filter(mount -> pathInNamespace.startsWith(mount.path()));
       if (engine.isPresent()) {
         return engine
             .filter(LiveMount::isVersioned)
-            .map(mount -> new LiveSecretReader(mount, rest.substring(mount.path().length())));
+            .map(mount ->
+                new LiveSecretReader(mount, pathInNamespace.substring(mount.path().length())));
       }
       start = text.indexOf('/', start) + 1;
     } while (start > 0);
@@ -49,7 +50,7 @@ public record LiveSecretReader(LiveMount engine, String name) {
   }
 
   /** Lists the versions, newest first. This reads only the metadata. */
-  public List<KvVersion> versions() throws IOException, InterruptedException {
+  public List<KvVersion> listVersions() throws IOException, InterruptedException {
     return engine.isVersioned()
         ? new SecretVersions(engine.read("metadata/" + name)).newestFirst()
         : List.of();
@@ -57,7 +58,7 @@ public record LiveSecretReader(LiveMount engine, String name) {
 
   /** Returns the fields of a KV v2 version, or nothing if it is deleted or destroyed. */
   public Optional<JsonObject> read(long version) throws IOException, InterruptedException {
-    return LiveSecret.unlessDataIsLost(
+    return LiveSecret.readOrEmptyIfDataLost(
             () -> engine.api().read(engine.path() + "data/" + name, Long.toString(version)))
         .flatMap(response -> Json.object(response, "data"));
   }
@@ -71,8 +72,8 @@ public record LiveSecretReader(LiveMount engine, String name) {
    * Returns how writing {@code wanted} changes the fields. Only KV v2 rounds the numbers that it
    * returns.
    */
-  public List<FieldDiff> edits(JsonObject current, JsonObject wanted) {
-    return FieldDiffs.ofSecret(
+  public List<FieldDiff> diffFields(JsonObject current, JsonObject wanted) {
+    return FieldDiffs.betweenSecrets(
         current.asMap(),
         wanted.asMap(),
         engine.isVersioned() ? JsonElement::equals : Json::isIdentical);

@@ -18,10 +18,10 @@ import vaultsnapshot.vault.DataApi;
  * The Vault token that the CLI itself uses, and the entity and groups from which it gets its
  * policies.
  *
- * @param groups the IDs of the groups of the token's entity, or empty if the token has no entity or
- *     may not read it
+ * @param groupIds the IDs of the groups of the token's entity, or empty if the token has no entity
+ *     or may not read it
  */
-public record OperatorAccess(TokenStatus token, Optional<List<String>> groups) {
+public record OperatorAccess(TokenStatus token, Optional<List<String>> groupIds) {
   public static final OperatorAccess NONE =
       new OperatorAccess(TokenStatus.UNKNOWN, Optional.empty());
 
@@ -52,12 +52,12 @@ public record OperatorAccess(TokenStatus token, Optional<List<String>> groups) {
   }
 
   public Set<String> policies() {
-    return Policies.normalizedDifference(List.copyOf(token.allPolicies()), List.of());
+    return Policies.lowerCaseNamesNotIn(List.copyOf(token.allPolicies()), List.of());
   }
 
   /** Returns whether this is the ID of the token's entity, or of one of its known groups. */
-  public boolean includes(String id) {
-    return id.equals(entityId()) || groups.orElse(List.of()).contains(id);
+  public boolean isEntityOrGroupId(String id) {
+    return id.equals(entityId()) || groupIds.orElse(List.of()).contains(id);
   }
 
   /**
@@ -65,22 +65,22 @@ public record OperatorAccess(TokenStatus token, Optional<List<String>> groups) {
    * are unknown, a group is assumed to be one of them if it has policies and the token has all of
    * them.
    */
-  public boolean mayInclude(Identity current) {
-    if (groups.isPresent() || current.isEntity()) {
-      return includes(current.id());
+  public boolean mayBeEntityOrGroup(Identity current) {
+    if (groupIds.isPresent() || current.isEntity()) {
+      return isEntityOrGroupId(current.id());
     }
     return !current.policies().isEmpty()
-        && Policies.normalizedDifference(current.policies(), token.identityPolicies()).isEmpty();
+        && Policies.lowerCaseNamesNotIn(current.policies(), token.identityPolicies()).isEmpty();
   }
 
   /**
    * Reads the policies and direct parent groups of the token's entity and of each of its groups.
    * Entities and groups that the token may not read are omitted.
    */
-  public PolicySources readSources(DataApi api) throws IOException, InterruptedException {
+  public PolicySources readPolicySources(DataApi api) throws IOException, InterruptedException {
     Map<String, Set<String>> policies = new HashMap<>();
     Map<String, Set<String>> parents = new HashMap<>();
-    List<String> ids = new ArrayList<>(groups.orElse(List.of()));
+    List<String> ids = new ArrayList<>(groupIds.orElse(List.of()));
     ids.add(entityId());
     for (String id : ids) {
       boolean isEntity = id.equals(entityId());
@@ -88,8 +88,7 @@ public record OperatorAccess(TokenStatus token, Optional<List<String>> groups) {
           api.inNamespace(namespace())
               .readIfAllowed((isEntity ? "identity/entity/id/" : "identity/group/id/") + id);
       if (!identity.isEmpty()) {
-        policies.put(
-            id, Policies.normalizedDifference(Json.texts(identity, "policies"), List.of()));
+        policies.put(id, Policies.lowerCaseNamesNotIn(Json.texts(identity, "policies"), List.of()));
         parents.put(
             id,
             Set.copyOf(Json.texts(identity, isEntity ? "direct_group_ids" : "parent_group_ids")));

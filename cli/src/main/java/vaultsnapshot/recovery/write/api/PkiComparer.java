@@ -22,15 +22,15 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
  * running cluster.
  */
 public final class PkiComparer {
-  public static final String ISSUER = "issuer_ref";
+  public static final String ISSUER_FIELD = "issuer_ref";
 
-  private static final String NETWORKS = "allowed_ip_sans_cidr";
+  private static final String NETWORKS_FIELD = "allowed_ip_sans_cidr";
 
   /**
    * The API names of the role fields that are stored under a different name, by their stored name.
    */
-  private static final Map<String, String> NAMES =
-      Map.of("extended_key_usage_list", "ext_key_usage", "issuer", ISSUER);
+  private static final Map<String, String> API_NAMES_BY_STORED_NAME =
+      Map.of("extended_key_usage_list", "ext_key_usage", "issuer", ISSUER_FIELD);
 
   /**
    * Matches the stored role fields that aren't sent to the API: the legacy TTL fields, and {@code
@@ -42,9 +42,9 @@ public final class PkiComparer {
    * The values to assume for fields that a role lacks because an older server version or a
    * different product (Vault or OpenBao) wrote it. They match how the role behaved on that server.
    */
-  private static final JsonObject DEFAULTS =
+  private static final JsonObject ROLE_DEFAULTS =
       Json.of(
-          ISSUER,
+          ISSUER_FIELD,
           "default",
           "allow_wildcard_certificates",
           true,
@@ -61,7 +61,7 @@ public final class PkiComparer {
    * Maps the API path of each group of PKI settings to its storage key. Both are relative to the
    * mount.
    */
-  public static final Map<String, String> SETTINGS =
+  public static final Map<String, String> SETTINGS_KEYS_BY_API_PATH =
       Map.of("config/cluster", "config/cluster", "config/crl", "config/crl", "config/urls", "urls");
 
   private PkiComparer() {}
@@ -70,19 +70,22 @@ public final class PkiComparer {
    * Compares a stored PKI role or group of settings with the same engine in the running cluster.
    * Because it is the same engine, references to issuers by name or ID need no translation.
    */
-  static LiveComparison compare(LiveMount live, String name, JsonObject stored)
+  static LiveComparison compare(LiveMount engine, String name, JsonObject stored)
       throws IOException, InterruptedException {
-    if (SETTINGS.containsKey(name)) {
-      return settingsItem(live, name, settingsOf(stored)).comparer().compare(name);
+    if (SETTINGS_KEYS_BY_API_PATH.containsKey(name)) {
+      return settingsItem(engine, name, toApiSettings(stored)).comparer().compare(name);
     }
-    JsonObject role = roleOf(stored);
+    JsonObject role = toApiRole(stored);
     return new LiveComparison(
-        live.read(name).map(current -> differenceOfRole(current, role)).orElse(Difference.MISSING),
-        () -> live.write(name, role));
+        engine
+            .read(name)
+            .map(current -> differenceOfRole(current, role))
+            .orElse(Difference.MISSING),
+        () -> engine.write(name, role));
   }
 
   /** Converts stored PKI settings to the API's format. */
-  public static JsonObject settingsOf(JsonObject storedSettings) {
+  public static JsonObject toApiSettings(JsonObject storedSettings) {
     JsonObject settings = storedSettings.deepCopy();
     // Omit empty strings. Vault stores unset URLs that way, but rejects them in a request.
     settings.asMap().values().removeIf(new JsonPrimitive("")::equals);
@@ -91,10 +94,13 @@ public final class PkiComparer {
     return settings;
   }
 
-  public static ApiItem settingsItem(LiveMount live, String name, JsonObject wanted) {
+  public static ApiItem settingsItem(LiveMount engine, String name, JsonObject wanted) {
     JsonObject defaults =
-        ItemTable.find("pki", Objects.requireNonNull(SETTINGS.get(name))).fieldRules().defaults();
-    return new JsonItem(wanted, FieldRules.ofApi().withDefaults(defaults)).asSettings(name, live);
+        ItemTable.findRow("pki", Objects.requireNonNull(SETTINGS_KEYS_BY_API_PATH.get(name)))
+            .fieldRules()
+            .defaults();
+    return new JsonItem(wanted, FieldRules.forApiFormat().addDefaults(defaults))
+        .asSettings(name, engine);
   }
 
   /**
@@ -107,7 +113,7 @@ public final class PkiComparer {
     if (!FieldRules.isSet(role.get("signature_bits"))) {
       current.asMap().replace("signature_bits", new JsonPrimitive(256), new JsonPrimitive(0));
     }
-    return new JsonItem(role, FieldRules.ofApi().withDefaults(DEFAULTS))
+    return new JsonItem(role, FieldRules.forApiFormat().addDefaults(ROLE_DEFAULTS))
         .differenceTo(current, State.DIFFERENT);
   }
 
@@ -115,25 +121,27 @@ public final class PkiComparer {
    * Converts a stored role to its API form. Unknown fields are kept, so that the comparison with
    * Vault's response reports those that Vault ignores.
    */
-  public static JsonObject roleOf(JsonObject stored) {
+  public static JsonObject toApiRole(JsonObject stored) {
     JsonObject role = new JsonObject();
     for (String name : stored.keySet()) {
       if (name.endsWith("_duration")) {
         role.add(
             name.replaceFirst("(ttl)_duration$", "$1"), Mount.nanosToSeconds(stored.get(name)));
-      } else if (name.equals(NETWORKS)) {
+      } else if (name.equals(NETWORKS_FIELD)) {
         JsonArray networks = new JsonArray();
-        Json.objects(stored, name).forEach(network -> networks.add(cidr(network)));
+        Json.objects(stored, name).forEach(network -> networks.add(toCidr(network)));
         role.add(name, networks);
       } else if (!name.matches(UNSENT_FIELDS_PATTERN)) {
-        role.add(NAMES.getOrDefault(name, name.replaceFirst("_list$", "")), stored.get(name));
+        role.add(
+            API_NAMES_BY_STORED_NAME.getOrDefault(name, name.replaceFirst("_list$", "")),
+            stored.get(name));
       }
     }
     // Remove empty fields that have a default, so that the default applies. A server upgrade leaves
     // new fields empty in storage, and the server fills them in when it reads the role.
     role.entrySet()
         .removeIf(field ->
-            DEFAULTS.has(field.getKey())
+            ROLE_DEFAULTS.has(field.getKey())
                 && (field.getValue().isJsonNull()
                     || field.getValue().equals(new JsonPrimitive(""))));
     return role;
@@ -143,7 +151,7 @@ public final class PkiComparer {
    * Converts a stored Go {@code net.IPNet}, which has an address and a Base64-encoded mask, to CIDR
    * notation.
    */
-  private static String cidr(JsonObject network) {
+  private static String toCidr(JsonObject network) {
     byte[] mask = Base64.getDecoder().decode(Json.text(network, "Mask").orElse(""));
     return Json.text(network, "IP").orElse("") + "/" + new BigInteger(1, mask).bitCount();
   }

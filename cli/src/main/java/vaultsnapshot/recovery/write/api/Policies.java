@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
-import vaultsnapshot.recovery.snapshot.items.Upgrades;
+import vaultsnapshot.recovery.snapshot.items.UpgradeRules;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
 import vaultsnapshot.recovery.snapshot.products.ProductOptions;
@@ -31,15 +31,15 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 import vaultsnapshot.recovery.tasks.Receiver;
 
 /** Compares and writes ACL policies. */
-public record Policies(LiveMount system, SourceAndTargetProducts products) {
+public record Policies(LiveMount systemMount, SourceAndTargetProducts products) {
   public static final String API_PREFIX = "policies/acl/";
   private static final String EXPIRATION = "expiration";
 
   /**
-   * The fields of a stored policy that are either recovered (see {@link Stored}) or computed by the
-   * server. Any other field is reported as unsupported.
+   * The fields of a stored policy that are either recovered (see {@link StoredPolicy}) or computed
+   * by the server. Any other field is reported as unsupported.
    */
-  private static final Set<String> KNOWN =
+  private static final Set<String> KNOWN_FIELDS =
       Set.of(
           "Raw",
           "Templated",
@@ -56,7 +56,7 @@ public record Policies(LiveMount system, SourceAndTargetProducts products) {
    * An ACL policy's storage record. Both products store the policy's text and whether it is a
    * template. Only OpenBao has the other fields.
    */
-  record Stored(
+  record StoredPolicy(
       @SerializedName("Raw") String text,
       @SerializedName("Templated") Optional<Boolean> templated,
       @SerializedName("Expiration") Optional<String> expiration,
@@ -76,11 +76,11 @@ public record Policies(LiveMount system, SourceAndTargetProducts products) {
    * Returns the policy names that are in {@code names} but not in {@code others}, in lower case.
    * Vault ignores the case of policy names.
    */
-  public static Set<String> normalizedDifference(List<String> names, List<String> others) {
-    Set<String> rest = new HashSet<>();
-    names.forEach(name -> rest.add(new PolicyName(name).text()));
-    others.forEach(name -> rest.remove(new PolicyName(name).text()));
-    return rest;
+  public static Set<String> lowerCaseNamesNotIn(List<String> names, List<String> others) {
+    Set<String> remainingNames = new HashSet<>();
+    names.forEach(name -> remainingNames.add(new PolicyName(name).text()));
+    others.forEach(name -> remainingNames.remove(new PolicyName(name).text()));
+    return remainingNames;
   }
 
   /**
@@ -91,9 +91,9 @@ public record Policies(LiveMount system, SourceAndTargetProducts products) {
       String namespace, PlannedChange change, Probe probe, OperatorAccess operator) {
     String name = change.path().text().substring(pathOf(namespace, "").text().length());
     return List.of(
-        WriteStep.check(namespace, List.of(change), probe),
+        WriteStep.ofCheck(namespace, List.of(change), probe),
         WriteStep.of(Phase.POLICIES, namespace, List.of(change), probe)
-            .withGrants(AccessGain.NONE.withWidened(Set.of(name)))
+            .withAccessGain(AccessGain.NONE.withWidened(Set.of(name)))
             .withLockoutRiskIf(
                 operator.namespace().equals(namespace) && operator.policies().contains(name),
                 AccessGain.ofAttached(Set.of(name))));
@@ -106,71 +106,73 @@ public record Policies(LiveMount system, SourceAndTargetProducts products) {
   public void forEachItem(Map<String, JsonObject> policies, Receiver<ApiItem> receiver)
       throws IOException, InterruptedException {
     for (Map.Entry<String, JsonObject> policy : policies.entrySet()) {
-      if (!Upgrades.isServerManagedPolicy(policy.getKey(), products.fromOpenBao())) {
+      if (!UpgradeRules.isServerManagedPolicy(policy.getKey(), products.isSourceOpenBao())) {
         String name = API_PREFIX + policy.getKey();
         JsonObject stored = policy.getValue();
         receiver.accept(
-            new ApiItem(name, target -> compareStored(target, stored))
+            new ApiItem(name, targetPath -> compareStored(targetPath, stored))
                 .withOmissions(() ->
-                    IntendedOmission.UNSUPPORTED_FIELDS.noteIfAny(
-                        StoredFields.otherThan(KNOWN, stored)))
-                .withOmissions(() -> products.lostOptions(ProductOptions.POLICY, stored)));
+                    IntendedOmission.UNSUPPORTED_FIELDS.noteListIfAny(
+                        StoredFields.findUnknownFields(KNOWN_FIELDS, stored)))
+                .withOmissions(() -> products.lostOptionNotes(ProductOptions.POLICY, stored)));
       }
     }
   }
 
-  LiveComparison compareStored(String target, JsonObject stored)
+  LiveComparison compareStored(String targetPath, JsonObject stored)
       throws IOException, InterruptedException {
-    return compare(target, body(StoredJson.read("sys/" + target, stored, Stored.class)));
+    return compare(
+        targetPath,
+        toRequestBody(StoredJson.read("sys/" + targetPath, stored, StoredPolicy.class)));
   }
 
-  private JsonObject body(Stored policy) throws ExplainedException {
-    Optional<Instant> end = policy.expiration().flatMap(Policies::time);
-    if (end.filter(Instant.now()::isAfter).isPresent()) {
+  private JsonObject toRequestBody(StoredPolicy policy) throws ExplainedException {
+    Optional<Instant> expiration = policy.expiration().flatMap(Policies::parseTime);
+    if (expiration.filter(Instant.now()::isAfter).isPresent()) {
       throw new ExplainedException(
           "This policy expired at %s, so it can't be recovered. To read it, run 'vault-snapshot open'."
-              .formatted(end.get()));
+              .formatted(expiration.get()));
     }
-    if (!products.toOpenBao()) {
+    if (!products.isTargetOpenBao()) {
       return Json.of("policy", policy.text());
     }
     // Vault always allows slashes in template values, so a templated policy from Vault needs this
     // option in OpenBao.
-    boolean slashes =
-        products.fromOpenBao()
+    boolean allowsSlashes =
+        products.isSourceOpenBao()
             ? policy.allowsSlashes().orElse(false)
             : policy.templated().orElse(false);
     return Json.of(
         "policy",
         policy.text(),
         EXPIRATION,
-        end.map(Instant::toString),
+        expiration.map(Instant::toString),
         "cas_required",
         policy.casRequired().orElse(false),
         "allow_slashes_in_identity_templates",
-        slashes,
+        allowsSlashes,
         "allow_wildcards_in_identity_templates",
         policy.allowsWildcards().orElse(false));
   }
 
   /** Parses a timestamp. Returns empty for Go's zero time (in the year 1), which means unset. */
-  private static Optional<Instant> time(String text) {
+  private static Optional<Instant> parseTime(String text) {
     return Optional.of(text)
         .filter(time -> !time.startsWith("0001"))
         .map(time -> OffsetDateTime.parse(time).toInstant());
   }
 
-  private LiveComparison compare(String target, JsonObject wanted)
+  private LiveComparison compare(String targetPath, JsonObject wanted)
       throws IOException, InterruptedException {
-    Optional<JsonObject> live = system.read(target);
+    Optional<JsonObject> live = systemMount.read(targetPath);
     if (live.isPresent()) {
       // Convert the expiration to UTC for the comparison, because the server shows it in its own
       // time zone.
-      Optional<Instant> end = Json.text(live.get(), EXPIRATION).flatMap(Policies::time);
-      live.get().addProperty(EXPIRATION, end.map(Instant::toString).orElse(""));
+      Optional<Instant> expiration = Json.text(live.get(), EXPIRATION).flatMap(Policies::parseTime);
+      live.get().addProperty(EXPIRATION, expiration.map(Instant::toString).orElse(""));
     }
     JsonObject body = wanted.deepCopy();
-    if (products.toOpenBao()) {
+    if (products.isTargetOpenBao()) {
       // Use check-and-set, so that OpenBao refuses the write if the policy has changed since this
       // read. The value -1 requires that the policy doesn't exist.
       Optional<Long> version =
@@ -181,14 +183,15 @@ public record Policies(LiveMount system, SourceAndTargetProducts products) {
     // fields.
     LiveComparison comparison =
         new JsonItem(
-                wanted, FieldRules.ofApi().withDocument("policy").ignore("name version modified"))
-            .compare(live, State.LOSES_VALUE, _ -> system.write(target, body));
-    Optional<String> end = Json.text(wanted, EXPIRATION);
-    return live.isEmpty() && end.isPresent()
-        ? comparison.with(
+                wanted,
+                FieldRules.forApiFormat().markPolicyText("policy").ignore("name version modified"))
+            .compare(live, State.LOSES_VALUE, _ -> systemMount.write(targetPath, body));
+    Optional<String> expiration = Json.text(wanted, EXPIRATION);
+    return live.isEmpty() && expiration.isPresent()
+        ? comparison.withDifference(
             comparison
                 .difference()
-                .withRemarks(State.MISSING, List.of(SideEffect.EXPIRES_AT.note(end.get()))))
+                .withRemarks(State.MISSING, List.of(SideEffect.EXPIRES_AT.note(expiration.get()))))
         : comparison;
   }
 }

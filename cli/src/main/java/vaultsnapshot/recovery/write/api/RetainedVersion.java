@@ -71,17 +71,18 @@ public final class RetainedVersion {
       return Optional.empty();
     }
 
-    RetainedVersion retained = new RetainedVersion(engine, name, secret, number.get());
+    RetainedVersion retainedVersion = new RetainedVersion(engine, name, secret, number.get());
     // If the token may not read the values, trust the metadata.
-    boolean isUseful = Task.runOrEmptyOnPermanentFailure(retained::isWorthRecovering).orElse(true);
-    return isUseful ? Optional.of(retained) : Optional.empty();
+    boolean isUseful =
+        Task.runOrEmptyOnPermanentFailure(retainedVersion::isWorthRecovering).orElse(true);
+    return isUseful ? Optional.of(retainedVersion) : Optional.empty();
   }
 
   /**
    * Returns a note that tells the user how to make this version current with {@code vault kv}
    * commands: an undelete, a rollback, or both.
    */
-  public Note advice() {
+  public Note adviceNote() {
     return new RetainedVersionValues(
             Long.toString(number),
             secret.versions().isDeleted(number),
@@ -103,7 +104,7 @@ public final class RetainedVersion {
   }
 
   /** Returns the notice that this version was chosen by its date, not by the snapshot's value. */
-  public Note caveat() {
+  public Note chosenByDateNotice() {
     return PlanNotice.VERSION_CHOSEN_BY_DATE.note(
         number, secret.versions().createdTime(number).truncatedTo(ChronoUnit.SECONDS));
   }
@@ -120,14 +121,15 @@ public final class RetainedVersion {
     if (!secret.canUndelete()) {
       return Optional.empty();
     }
-    return Optional.of(planOf(secret.undeletion(), secret::undelete, this::isUndeleted));
+    return Optional.of(planOf(secret.describeUndelete(), secret::undelete, this::isUndeleted));
   }
 
-  private boolean isUndeleted(SecretVersions now) throws IOException, InterruptedException {
+  private boolean isUndeleted(SecretVersions currentVersions)
+      throws IOException, InterruptedException {
     // The creation time tells this version from one with the same number in a recreated secret.
-    if (now.current() != number
-        || !now.isReadable(number)
-        || !now.contains(number, secret.versions().createdTime(number))) {
+    if (currentVersions.current() != number
+        || !currentVersions.isReadable(number)
+        || !currentVersions.hasVersionCreatedAt(number, secret.versions().createdTime(number))) {
       return false;
     }
     // If the token may not read the value, trust the metadata.
@@ -140,14 +142,17 @@ public final class RetainedVersion {
       return Optional.empty();
     }
     Difference difference = describeRollback(value.get());
-    Optional<JsonObject> expected = read(number);
+    Optional<JsonObject> expectedValue = read(number);
     return Optional.of(
-        planOf(difference, () -> rollBack(value.get()), now -> isRolledBack(now, expected)));
+        planOf(
+            difference,
+            () -> rollBack(value.get()),
+            currentVersions -> isRolledBack(currentVersions, expectedValue)));
   }
 
   private Difference describeRollback(JsonObject value) throws IOException, InterruptedException {
     KvVersionLimits limits = secret.currentLimits();
-    List<Note> notes = new ArrayList<>(secret.versions().evictionBy(limits));
+    List<Note> notes = new ArrayList<>(secret.versions().evictionNotes(limits));
     notes.add(secret.keptVersionNote(limits));
     notes.addAll(laterWritesWarning());
     Difference difference =
@@ -157,14 +162,16 @@ public final class RetainedVersion {
 
     JsonObject current = read(secret.versions().current()).orElseGet(JsonObject::new);
     List<FieldDiff> edits =
-        FieldDiffs.ofSecret(current.asMap(), value.asMap(), JsonElement::equals);
+        FieldDiffs.betweenSecrets(current.asMap(), value.asMap(), JsonElement::equals);
     return difference.withFields(State.DIFFERENT, edits);
   }
 
-  private boolean isRolledBack(SecretVersions now, Optional<JsonObject> expected)
+  private boolean isRolledBack(SecretVersions currentVersions, Optional<JsonObject> expectedValue)
       throws IOException, InterruptedException {
-    long next = secret.versions().current() + 1;
-    return now.current() == next && now.isReadable(next) && read(next).equals(expected);
+    long nextVersion = secret.versions().current() + 1;
+    return currentVersions.current() == nextVersion
+        && currentVersions.isReadable(nextVersion)
+        && read(nextVersion).equals(expectedValue);
   }
 
   /**
@@ -176,8 +183,8 @@ public final class RetainedVersion {
       case JsonObject object ->
           object.asMap().values().stream().anyMatch(RetainedVersion::mayBeRounded);
       case JsonArray array -> array.asList().stream().anyMatch(RetainedVersion::mayBeRounded);
-      case JsonPrimitive single ->
-          single.isNumber() && !single.getAsString().matches("-?\\d{1,15}");
+      case JsonPrimitive primitive ->
+          primitive.isNumber() && !primitive.getAsString().matches("-?\\d{1,15}");
       default -> false;
     };
   }
@@ -185,22 +192,23 @@ public final class RetainedVersion {
   /** Tells whether a secret's changed versions are the result of the planned write. */
   @FunctionalInterface
   private interface WriteCheck {
-    boolean isDone(SecretVersions now) throws IOException, InterruptedException;
+    boolean isDone(SecretVersions currentVersions) throws IOException, InterruptedException;
   }
 
   /** Returns a plan with the single write that makes this version's value current. */
   private WritePlan planOf(Difference difference, IoRunnable write, WriteCheck check) {
     FullPath path = new FullPath(engine.fullPath() + name);
-    PlannedChange change = difference.asChange(path, Optional.empty(), /* pause= */ false);
+    PlannedChange change =
+        difference.toPlannedChange(path, Optional.empty(), /* needsPause= */ false);
     WriteStep step =
         WriteStep.of(
             Phase.DATA, engine.api().namespace(), List.of(change), () -> probe(write, check));
     return new WritePlan(
         List.of(step),
         PauseContent.NOTHING,
-        /* skipped= */ List.of(),
-        List.of(caveat()),
-        /* unchanged= */ 0,
+        /* skips= */ List.of(),
+        List.of(chosenByDateNotice()),
+        /* unchangedCount= */ 0,
         engine.api()::ping);
   }
 

@@ -33,7 +33,7 @@ public final class SecretComparer {
     EXACT_PATH_WITH_OVERWRITE
   }
 
-  private final LiveSecret live;
+  private final LiveSecret liveSecret;
   private final SecretVersions versions;
   private final KvSecret wanted;
   private final SelectedBy selectedBy;
@@ -41,76 +41,85 @@ public final class SecretComparer {
   /** The version limits that apply once the secret has the wanted settings. */
   private final KvVersionLimits limits;
 
-  public SecretComparer(LiveSecret live, KvSecret wanted, SelectedBy selectedBy) {
-    this.live = live;
-    this.versions = live.versions();
+  public SecretComparer(LiveSecret liveSecret, KvSecret wanted, SelectedBy selectedBy) {
+    this.liveSecret = liveSecret;
+    this.versions = liveSecret.versions();
     this.wanted = wanted;
     this.selectedBy = selectedBy;
-    this.limits = live.limitsWith(wanted.settings());
+    this.limits = liveSecret.limitsWith(wanted.settings());
   }
 
   public LiveComparison compare() throws IOException, InterruptedException {
-    Optional<JsonElement> value = live.readValue(wanted);
-    Difference settings = live.compareSettings(wanted.settings());
-    boolean undeletes = settings.state() == State.SAME && shouldUndelete();
+    Optional<JsonElement> value = liveSecret.readValue(wanted);
+    Difference settingsDifference = liveSecret.compareSettings(wanted.settings());
+    boolean undeletes = settingsDifference.state() == State.SAME && shouldUndelete();
 
-    Difference difference = undeletes ? live.undeletion() : describeWrite(value, settings);
-    difference = difference.withOmissions(settings.omissions());
-    if (live.hasMetadata() && difference.state() != State.SAME) {
+    Difference difference =
+        undeletes ? liveSecret.describeUndelete() : describeWrite(value, settingsDifference);
+    difference = difference.withOmissions(settingsDifference.omissions());
+    if (liveSecret.hasMetadata() && difference.state() != State.SAME) {
       boolean keepsHistory =
-          settings.state() == State.SAME && (undeletes || writeKeepsCurrentVersion());
+          settingsDifference.state() == State.SAME && (undeletes || writeKeepsCurrentVersion());
       difference =
           difference
-              .withLiveValuesHashed(List.of(settings.liveValuesHash(), versions.current()))
+              .withLiveValuesHashed(
+                  List.of(settingsDifference.liveValuesHash(), versions.current()))
               .withEffectOnHistory(keepsHistory);
     }
     difference = difference.withOmissions(destroyedVersionsNotes());
-    return new LiveComparison(difference, undeletes ? live::undelete : () -> write(value));
+    return new LiveComparison(difference, undeletes ? liveSecret::undelete : () -> write(value));
   }
 
   private boolean shouldUndelete() throws IOException, InterruptedException {
-    boolean isCurrentVersion = live.versionOf(wanted).equals(Optional.of(versions.current()));
+    boolean isCurrentVersion =
+        liveSecret.findMatchingVersion(wanted).equals(Optional.of(versions.current()));
     // A secret with its own delete_version_after gets a new version, even if the mount turns expiry
     // off. Existing saved plans say so, and an undelete would make them outdated.
     return selectedBy == SelectedBy.EXACT_PATH
         && isCurrentVersion
         && KvVersionLimits.lifetime(wanted.settings(), Json.of()).isEmpty()
-        && live.canUndelete();
+        && liveSecret.canUndelete();
   }
 
   private boolean writeKeepsCurrentVersion() throws IOException, InterruptedException {
-    return versions.current() == 0 || live.surelyKeepsCurrentVersion(live.currentLimits());
+    return versions.current() == 0
+        || liveSecret.surelyKeepsCurrentVersion(liveSecret.currentLimits());
   }
 
   private void write(Optional<JsonElement> comparedValue) throws IOException, InterruptedException {
     boolean needsVersion =
-        !live.isVersioned() || !live.hasValue(comparedValue, wanted) || newVersionStopsDeletion();
-    live.write(wanted.settings(), needsVersion ? Optional.of(wanted) : Optional.empty());
+        !liveSecret.isVersioned()
+            || !liveSecret.isWantedValue(comparedValue, wanted)
+            || newVersionStopsDeletion();
+    liveSecret.write(wanted.settings(), needsVersion ? Optional.of(wanted) : Optional.empty());
   }
 
-  private Difference describeWrite(Optional<JsonElement> value, Difference settings)
+  private Difference describeWrite(Optional<JsonElement> value, Difference settingsDifference)
       throws IOException, InterruptedException {
-    List<FieldDiff> changedSettings = live.hasMetadata() ? settings.fields() : List.of();
-    if (live.hasValue(value, wanted)) {
+    List<FieldDiff> changedSettings =
+        liveSecret.hasMetadata() ? settingsDifference.fieldDiffs() : List.of();
+    if (liveSecret.isWantedValue(value, wanted)) {
       return describeSameValue(changedSettings);
     }
     List<Note> notes = new ArrayList<>(newVersionNotes(changedSettings));
-    notes.addAll(live.evictionNotes(limits, value.isPresent()));
+    notes.addAll(liveSecret.evictionNotes(limits, value.isPresent()));
     if (value.isEmpty()) {
       return Difference.of(State.MISSING, notes).withFields(State.MISSING, changedSettings);
     }
 
-    boolean losesValue = !live.isVersioned() || limits.losesCurrentVersion();
-    notes.add(losesValue ? SideEffect.LOSES_VALUE.note() : live.keptVersionNote(limits));
+    boolean losesValue = !liveSecret.isVersioned() || limits.losesCurrentVersion();
+    notes.add(losesValue ? SideEffect.LOSES_VALUE.note() : liveSecret.keptVersionNote(limits));
     // Raising max_versions from 1 also requires --overwrite, because a revert would set it back
     // to 1 and evict the older versions.
     State state = losesValue || limits.keepsOneVersion() ? State.LOSES_VALUE : State.DIFFERENT;
-    JsonObject entries = value.get() instanceof JsonObject object ? object : new JsonObject();
+    JsonObject currentFields = value.get() instanceof JsonObject object ? object : new JsonObject();
     return Difference.of(state, notes)
         .withFields(
-            state, FieldDiffs.ofSecret(entries.asMap(), wanted.data().asMap(), live::isSame))
+            state,
+            FieldDiffs.betweenSecrets(
+                currentFields.asMap(), wanted.data().asMap(), liveSecret::isSameValue))
         .withFields(state, changedSettings)
-        .withFormerVersion(losesValue ? Optional.empty() : live.formerVersion(limits))
+        .withFormerVersion(losesValue ? Optional.empty() : liveSecret.formerVersion(limits))
         .withLiveValuesHashed(value.get());
   }
 
@@ -123,7 +132,7 @@ public final class SecretComparer {
     Optional<Instant> deletionTime = unwantedDeletionTime();
     if (newVersionStopsDeletion()) {
       notes.add(SideEffect.REPLACES_EXPIRING_VERSION.note());
-      notes.addAll(versions.evictionBy(limits));
+      notes.addAll(versions.evictionNotes(limits));
     } else if (deletionTime.isPresent() && keepsSettings) {
       // A new version would expire too, so only warn.
       return Difference.of(
@@ -139,19 +148,20 @@ public final class SecretComparer {
     List<Note> notes = new ArrayList<>();
     limits.loweredLimitWarning(versions.count()).ifPresent(notes::add);
     limits.expiryNote().ifPresent(notes::add);
-    live.versionOf(wanted)
+    liveSecret
+        .findMatchingVersion(wanted)
         .filter(versions::isDestroyed)
         .map(SideEffect.FROM_DESTROYED_VERSION::note)
         .ifPresent(notes::add);
 
-    boolean isFirstVersion = live.isVersioned() && versions.current() == 0;
-    if (isFirstVersion && live.hasMetadata() && changedSettings.isEmpty()) {
+    boolean isFirstVersion = liveSecret.isVersioned() && versions.current() == 0;
+    if (isFirstVersion && liveSecret.hasMetadata() && changedSettings.isEmpty()) {
       notes.add(SideEffect.HAS_NO_VERSION.note());
     }
-    long oldNumber =
+    long snapshotVersion =
         wanted.metadata().map(version -> version.get("version").getAsLong()).orElse(1L);
-    if (isFirstVersion && oldNumber > 1 && selectedBy != SelectedBy.PREFIX) {
-      notes.add(SideEffect.RENUMBERED.note(oldNumber));
+    if (isFirstVersion && snapshotVersion > 1 && selectedBy != SelectedBy.PREFIX) {
+      notes.add(SideEffect.RENUMBERED.note(snapshotVersion));
     }
     return notes;
   }
@@ -161,11 +171,12 @@ public final class SecretComparer {
    * contains that version. Otherwise, the version numbers of the two secrets are unrelated.
    */
   private List<Note> destroyedVersionsNotes() {
-    List<Long> destroyed = live.versionOf(wanted).map(versions::destroyedBefore).orElse(List.of());
-    if (selectedBy == SelectedBy.PREFIX || destroyed.isEmpty()) {
+    List<Long> destroyedVersions =
+        liveSecret.findMatchingVersion(wanted).map(versions::destroyedBefore).orElse(List.of());
+    if (selectedBy == SelectedBy.PREFIX || destroyedVersions.isEmpty()) {
       return List.of();
     }
-    return List.of(MergeSkipReason.DESTROYED_VERSIONS.noteWithValues(destroyed));
+    return List.of(MergeSkipReason.DESTROYED_VERSIONS.noteWithValues(destroyedVersions));
   }
 
   /**
@@ -183,7 +194,7 @@ public final class SecretComparer {
             .metadata()
             .filter(version -> !version.get("deletion_time").getAsString().isEmpty())
             .isPresent();
-    if (!live.hasMetadata() || wasScheduled) {
+    if (!liveSecret.hasMetadata() || wasScheduled) {
       return Optional.empty();
     }
     return versions.deletionTime(versions.current());

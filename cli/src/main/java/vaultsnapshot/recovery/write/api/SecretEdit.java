@@ -24,26 +24,28 @@ import vaultsnapshot.recovery.snapshot.kv.KvVersion;
  */
 public final class SecretEdit {
 
-  private final LiveSecretReader target;
+  private final LiveSecretReader targetReader;
   private final LiveSecret secret;
-  private final List<String> fields;
+  private final List<String> chosenFields;
 
   /**
    * Reads the secret's metadata.
    *
-   * @param fields the top-level fields to replace, or an empty list to replace the whole value
+   * @param chosenFields the top-level fields to replace, or an empty list to replace the whole
+   *     value
    */
-  public SecretEdit(LiveSecretReader target, JsonObject engineConfig, List<String> fields)
+  public SecretEdit(
+      LiveSecretReader targetReader, JsonObject engineConfig, List<String> chosenFields)
       throws IOException, InterruptedException {
-    this.target = target;
-    this.secret = new LiveSecret(target.engine(), target.name(), engineConfig);
-    this.fields = fields;
+    this.targetReader = targetReader;
+    this.secret = new LiveSecret(targetReader.engine(), targetReader.name(), engineConfig);
+    this.chosenFields = chosenFields;
   }
 
   /**
    * Returns the names of the fields that may have lost digits if KV v2's API returned this value.
    */
-  public static List<String> roundedIn(JsonObject value) {
+  public static List<String> possiblyRoundedFields(JsonObject value) {
     return value.keySet().stream()
         .filter(name -> RetainedVersion.mayBeRounded(value.get(name)))
         .sorted()
@@ -56,22 +58,22 @@ public final class SecretEdit {
    * @param isSameMount whether the value comes from this mount, so that version numbers are
    *     comparable
    */
-  public LiveComparison fromSnapshot(KvSecret source, boolean isSameMount)
+  public LiveComparison compareWithSnapshot(KvSecret source, boolean isSameMount)
       throws IOException, InterruptedException {
     List<Note> notes =
         new ArrayList<>(adaptWarningsToFieldEdit(secret.laterWritesWarning(source, isSameMount)));
     secret
-        .versionOf(source)
+        .findMatchingVersion(source)
         .filter(secret::isDestroyed)
         .map(SideEffect.FROM_DESTROYED_VERSION::note)
         .ifPresent(notes::add);
-    return compare(source.data(), /* unroundedFields= */ fields, notes);
+    return compare(source.data(), /* unroundedFields= */ chosenFields, notes);
   }
 
   /**
    * Compares with the value of one of the secret's own versions, which must have all chosen fields.
    */
-  public LiveComparison fromVersion(KvVersion version, JsonObject value)
+  public LiveComparison compareWithVersion(KvVersion version, JsonObject value)
       throws IOException, InterruptedException {
     SecretVersions versions = secret.versions();
     List<Note> notes = new ArrayList<>();
@@ -85,14 +87,14 @@ public final class SecretEdit {
     // A version that someone has deleted since the plan must not come back. The write only happens
     // if the difference's hash is still as planned, so include this fact in the hash.
     boolean isStillReadable =
-        versions.contains(version.number(), version.writtenAt())
+        versions.hasVersionCreatedAt(version.number(), version.writtenAt())
             && versions.isReadable(version.number());
-    return comparison.with(
+    return comparison.withDifference(
         comparison.difference().withLiveValuesHashed(Boolean.toString(isStillReadable)));
   }
 
   private boolean replacesWholeValue() {
-    return fields.isEmpty();
+    return chosenFields.isEmpty();
   }
 
   /** Writing single fields doesn't revert the later writes, so only say how many there are. */
@@ -100,12 +102,12 @@ public final class SecretEdit {
     if (replacesWholeValue()) {
       return revertsWritesWarnings;
     }
-    List<Note> adapted = new ArrayList<>();
+    List<Note> adaptedWarnings = new ArrayList<>();
     for (Note warning : revertsWritesWarnings) {
       long writeCount = warning.number(0);
-      adapted.add(SideEffect.HAS_LATER_VERSIONS.note(writeCount));
+      adaptedWarnings.add(SideEffect.HAS_LATER_VERSIONS.note(writeCount));
     }
-    return adapted;
+    return adaptedWarnings;
   }
 
   /**
@@ -118,54 +120,60 @@ public final class SecretEdit {
       JsonObject source, List<String> unroundedFields, List<Note> sourceNotes)
       throws IOException, InterruptedException {
     // Read the version that check-and-set will name, even if another has followed it.
-    Optional<JsonObject> current =
-        isVersioned() ? target.read(secret.versions().current()) : target.readCurrent();
-    if (current.isEmpty() && !replacesWholeValue()) {
-      return LiveComparison.of(Difference.notWrittenBecause(ItemProblem.NO_CURRENT_VALUE.note()));
+    Optional<JsonObject> currentValue =
+        isVersioned() ? targetReader.read(secret.versions().current()) : targetReader.readCurrent();
+    if (currentValue.isEmpty() && !replacesWholeValue()) {
+      return LiveComparison.withoutWrite(
+          Difference.notWrittenBecause(ItemProblem.NO_CURRENT_VALUE.note()));
     }
-    JsonObject wanted =
-        replacesWholeValue() ? source : withChosenFields(current.orElseThrow(), source);
-    List<FieldDiff> edits = target.edits(current.orElseGet(JsonObject::new), wanted);
-    if (current.isPresent() && edits.isEmpty()) {
-      return LiveComparison.of(Difference.SAME);
+    JsonObject wantedValue =
+        replacesWholeValue() ? source : withChosenFields(currentValue.orElseThrow(), source);
+    List<FieldDiff> edits =
+        targetReader.diffFields(currentValue.orElseGet(JsonObject::new), wantedValue);
+    if (currentValue.isPresent() && edits.isEmpty()) {
+      return LiveComparison.withoutWrite(Difference.SAME);
     }
 
-    List<Note> notes = new ArrayList<>(SideEffect.ONLY_FIELDS.noteIfAny(fields));
+    List<Note> notes = new ArrayList<>(SideEffect.ONLY_FIELDS.noteListIfAny(chosenFields));
     notes.addAll(sourceNotes);
-    notes.addAll(roundingWarning(wanted, unroundedFields));
+    notes.addAll(roundingWarning(wantedValue, unroundedFields));
     Difference difference =
-        isVersioned() ? describeNewVersion(current, notes) : describeKvV1Write(current, notes);
+        isVersioned()
+            ? describeNewVersion(currentValue, notes)
+            : describeKvV1Write(currentValue, notes);
     return new LiveComparison(
-        difference.withFields(difference.state(), edits), () -> writeValue(wanted));
+        difference.withFields(difference.state(), edits), () -> writeValue(wantedValue));
   }
 
   private boolean isVersioned() {
-    return target.engine().isVersioned();
+    return targetReader.engine().isVersioned();
   }
 
-  private JsonObject withChosenFields(JsonObject current, JsonObject source) {
-    JsonObject edited = current.deepCopy();
-    fields.forEach(field -> edited.add(field, source.get(field)));
-    return edited;
+  private JsonObject withChosenFields(JsonObject currentValue, JsonObject source) {
+    JsonObject editedValue = currentValue.deepCopy();
+    chosenFields.forEach(field -> editedValue.add(field, source.get(field)));
+    return editedValue;
   }
 
-  private List<Note> roundingWarning(JsonObject wanted, List<String> unroundedFields) {
+  private List<Note> roundingWarning(JsonObject wantedValue, List<String> unroundedFields) {
     if (!isVersioned()) {
       return List.of();
     }
-    List<String> rounded =
-        roundedIn(wanted).stream().filter(name -> !unroundedFields.contains(name)).toList();
-    return SideEffect.MAY_ROUND_NUMBERS.noteIfAny(rounded);
+    List<String> roundedFields =
+        possiblyRoundedFields(wantedValue).stream()
+            .filter(name -> !unroundedFields.contains(name))
+            .toList();
+    return SideEffect.MAY_ROUND_NUMBERS.noteListIfAny(roundedFields);
   }
 
   /** KV v1 has no history, so the write destroys the current value. */
-  private static Difference describeKvV1Write(Optional<JsonObject> current, List<Note> notes) {
+  private static Difference describeKvV1Write(Optional<JsonObject> currentValue, List<Note> notes) {
     return Difference.of(State.LOSES_VALUE, notes)
         .withRemarks(State.LOSES_VALUE, List.of(SideEffect.LOSES_VALUE.note()))
-        .withLiveValuesHashed(current);
+        .withLiveValuesHashed(currentValue);
   }
 
-  private Difference describeNewVersion(Optional<JsonObject> current, List<Note> leadingNotes)
+  private Difference describeNewVersion(Optional<JsonObject> currentValue, List<Note> leadingNotes)
       throws IOException, InterruptedException {
     SecretVersions versions = secret.versions();
     if (versions.current() == 0) {
@@ -175,9 +183,9 @@ public final class SecretEdit {
     KvVersionLimits limits = secret.currentLimits();
     List<Note> notes = new ArrayList<>(leadingNotes);
     limits.expiryNote().ifPresent(notes::add);
-    notes.addAll(secret.evictionNotes(limits, current.isPresent()));
+    notes.addAll(secret.evictionNotes(limits, currentValue.isPresent()));
     State state;
-    if (current.isEmpty()) {
+    if (currentValue.isEmpty()) {
       state = State.MISSING; // The current version is deleted or destroyed.
     } else if (limits.losesCurrentVersion()) {
       state = State.LOSES_VALUE;
@@ -191,7 +199,9 @@ public final class SecretEdit {
     // that is saved without keys could guess a value from its hash.
     List<Object> currentVersionId =
         List.of(
-            target.engine().uuid(), versions.current(), versions.createdTime(versions.current()));
+            targetReader.engine().uuid(),
+            versions.current(),
+            versions.createdTime(versions.current()));
     return Difference.of(state, notes)
         .withEffectOnHistory(secret.surelyKeepsCurrentVersion(limits))
         .withFormerVersion(secret.formerVersion(limits))
@@ -202,7 +212,7 @@ public final class SecretEdit {
     JsonObject noSettings = Json.of(); // Empty settings leave the secret's metadata alone.
     KvSecret version =
         new KvSecret(
-            target.name(),
+            targetReader.name(),
             value,
             /* metadata= */ Optional.empty(),
             noSettings,

@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvVersion;
  */
 final class SecretVersions {
   /** The maximum error in a snapshot's time, which is rounded to whole seconds. */
-  private static final Duration ROUNDING = Duration.ofMillis(500);
+  private static final Duration MAX_ROUNDING_ERROR = Duration.ofMillis(500);
 
   private static final int MAX_TIMES_SHOWN = 3;
 
@@ -36,8 +36,8 @@ final class SecretVersions {
    *     exist
    */
   SecretVersions(Optional<JsonObject> metadata) {
-    current = metadata.map(all -> all.get("current_version").getAsLong()).orElse(0L);
-    versions = metadata.map(all -> all.getAsJsonObject("versions")).orElseGet(JsonObject::new);
+    current = metadata.map(json -> json.get("current_version").getAsLong()).orElse(0L);
+    versions = metadata.map(json -> json.getAsJsonObject("versions")).orElseGet(JsonObject::new);
   }
 
   long current() {
@@ -63,7 +63,7 @@ final class SecretVersions {
         KvVersion.State.of(isDestroyed(number), isDeleted(number)),
         number == current,
         Json.object(Json.objectOrEmpty(versions, Long.toString(number)), "created_by")
-            .flatMap(by -> Json.text(by, "actor"))
+            .flatMap(creator -> Json.text(creator, "actor"))
             .filter(actor -> !actor.isEmpty()));
   }
 
@@ -77,10 +77,11 @@ final class SecretVersions {
    * ambiguous.
    */
   Optional<Long> newestAt(Instant time) {
-    List<Long> certain = writtenBefore(time.minus(ROUNDING));
-    return certain.isEmpty() || !certain.equals(writtenBefore(time.plus(ROUNDING)))
+    List<Long> earlierVersions = writtenBefore(time.minus(MAX_ROUNDING_ERROR));
+    return earlierVersions.isEmpty()
+            || !earlierVersions.equals(writtenBefore(time.plus(MAX_ROUNDING_ERROR)))
         ? Optional.empty()
-        : Optional.of(certain.getLast());
+        : Optional.of(earlierVersions.getLast());
   }
 
   /**
@@ -88,7 +89,7 @@ final class SecretVersions {
    * for the rounding of that time.
    */
   boolean existedAt(long version, Instant time) {
-    return writtenBefore(time.minus(ROUNDING)).contains(version);
+    return writtenBefore(time.minus(MAX_ROUNDING_ERROR)).contains(version);
   }
 
   /**
@@ -96,8 +97,8 @@ final class SecretVersions {
    * number alone doesn't identify a version, because secrets in other clusters and engines use the
    * same numbers.
    */
-  boolean contains(long version, Instant written) {
-    return has(version) && createdTime(version).equals(written);
+  boolean hasVersionCreatedAt(long version, Instant createdAt) {
+    return has(version) && createdTime(version).equals(createdAt);
   }
 
   List<Long> destroyedBefore(long version) {
@@ -108,7 +109,7 @@ final class SecretVersions {
         .toList();
   }
 
-  List<Note> evictionBy(KvVersionLimits limits) {
+  List<Note> evictionNotes(KvVersionLimits limits) {
     List<Note> notes =
         new ArrayList<>(
             limits.evictionNotes(
@@ -142,7 +143,7 @@ final class SecretVersions {
   }
 
   boolean isDestroyed(long version) {
-    return field(version, "destroyed").equals("true");
+    return fieldText(version, "destroyed").equals("true");
   }
 
   /** Returns whether the version's deletion time has passed. It may also be destroyed. */
@@ -152,7 +153,7 @@ final class SecretVersions {
 
   /** Returns when the version was deleted, or will be. */
   Optional<Instant> deletionTime(long version) {
-    return Optional.of(field(version, "deletion_time"))
+    return Optional.of(fieldText(version, "deletion_time"))
         .filter(time -> !time.isEmpty())
         .map(Instant::parse);
   }
@@ -166,10 +167,10 @@ final class SecretVersions {
   }
 
   Instant createdTime(long version) {
-    return Instant.parse(field(version, "created_time"));
+    return Instant.parse(fieldText(version, "created_time"));
   }
 
-  private String field(long version, String name) {
+  private String fieldText(long version, String name) {
     return versions.getAsJsonObject(Long.toString(version)).get(name).getAsString();
   }
 }

@@ -10,17 +10,17 @@ import vaultsnapshot.recovery.snapshot.products.ProductOptions;
  * Whether a snapshot was written by OpenBao or HashiCorp Vault, and which of the two the running
  * cluster is.
  */
-public record SourceAndTargetProducts(boolean fromOpenBao, boolean toOpenBao) {
+public record SourceAndTargetProducts(boolean isSourceOpenBao, boolean isTargetOpenBao) {
   /**
    * Returns a note for each option of a stored item that is lost because the running cluster is the
    * other product (Vault or OpenBao), which doesn't support it.
    */
-  public List<Note> lostOptions(ProductOptions.EntryKind entryKind, JsonObject stored) {
-    return fromOpenBao == toOpenBao
+  public List<Note> lostOptionNotes(ProductOptions.EntryKind entryKind, JsonObject stored) {
+    return isSourceOpenBao == isTargetOpenBao
         ? List.of()
-        : ProductOptions.lostIn(toOpenBao, entryKind, stored).stream()
+        : ProductOptions.optionsLostIn(isTargetOpenBao, entryKind, stored).stream()
             .map(option ->
-                (option.widensAccess()
+                (option.widensAccessIfLost()
                         ? IntendedOmission.UNSUPPORTED_RESTRICTION
                         : IntendedOmission.UNSUPPORTED_FIELDS)
                     .note(option.name()))

@@ -19,26 +19,27 @@ public final class SystemComparer {
 
   /** Compares a stored policy, password policy, workflow or quota, or the settings of quotas. */
   public static LiveComparison compare(
-      LiveMount system, SourceAndTargetProducts products, String name, JsonObject stored)
+      LiveMount systemMount, SourceAndTargetProducts products, String name, JsonObject stored)
       throws IOException, InterruptedException {
     if (name.startsWith(Policies.API_PREFIX)) {
-      return new Policies(system, products).compareStored(name, stored);
+      return new Policies(systemMount, products).compareStored(name, stored);
     }
     if (name.startsWith(Workflows.API_PREFIX)) {
-      return new Workflows(system, products).compare(name, stored);
+      return new Workflows(systemMount, products).compare(name, stored);
     }
     if (name.startsWith(Quotas.PREFIX)) {
-      return compareQuota(system, name, stored, Quotas.pathOf(stored));
+      return compareQuota(systemMount, name, stored, Quotas.limitedPathOf(stored));
     }
     // Only HashiCorp Vault's password policies have entropy_source. There, its absence from a
     // response means unset. In OpenBao, it means unsupported.
-    List<String> optional = products.toOpenBao() ? List.of() : List.of("entropy_source");
+    List<String> fieldsAbsentWhenUnset =
+        products.isTargetOpenBao() ? List.of() : List.of("entropy_source");
     return compare(
-        system,
+        systemMount,
         name,
-        new JsonItem(stored, FieldRules.ofApi().withDocument("policy"))
-            .withFieldsAbsentWhenUnset(optional),
-        system.read(name));
+        new JsonItem(stored, FieldRules.forApiFormat().markPolicyText("policy"))
+            .withFieldsAbsentWhenUnset(fieldsAbsentWhenUnset),
+        systemMount.read(name));
   }
 
   /**
@@ -48,47 +49,47 @@ public final class SystemComparer {
    *     expects it
    */
   public static LiveComparison compareQuota(
-      LiveMount system, String name, JsonObject stored, String path)
+      LiveMount systemMount, String name, JsonObject stored, String path)
       throws IOException, InterruptedException {
-    Optional<JsonObject> live = system.read(name);
+    Optional<JsonObject> live = systemMount.read(name);
     // Treat an empty group_by as the default. Vault shows the default as an empty string after the
     // quota's mount has been moved.
     live.ifPresent(quota -> quota.asMap().remove("group_by", new JsonPrimitive("")));
-    return compare(system, name, rateLimit(stored, path), live);
+    return compare(systemMount, name, toQuotaItem(stored, path), live);
   }
 
   private static LiveComparison compare(
-      LiveMount system, String name, JsonItem wanted, Optional<JsonObject> live) {
+      LiveMount systemMount, String name, JsonItem wanted, Optional<JsonObject> live) {
     return wanted.compare(
         live,
         State.LOSES_VALUE,
-        body -> RateLimits.write(system.api(), system.path() + name, body));
+        body -> RateLimits.writeQuota(systemMount.api(), systemMount.path() + name, body));
   }
 
   /**
    * Converts a stored quota to its API form, which has one path field instead of three, and
    * durations in seconds.
    */
-  private static JsonItem rateLimit(JsonObject stored, String path) {
-    JsonObject limit = stored.deepCopy();
-    limit
+  private static JsonItem toQuotaItem(JsonObject stored, String path) {
+    JsonObject quotaFields = stored.deepCopy();
+    quotaFields
         .keySet()
         .removeAll(List.of("id", "name", "type", "namespace_path", "mount_path", "path_suffix"));
-    limit.addProperty("path", path);
+    quotaFields.addProperty("path", path);
     for (String field : List.of("interval", "block_interval")) {
-      limit.asMap().computeIfPresent(field, (_, time) -> Mount.nanosToSeconds(time));
+      quotaFields.asMap().computeIfPresent(field, (_, time) -> Mount.nanosToSeconds(time));
     }
     // Omit these fields if they are unset, so that the server applies its defaults.
     for (String field : List.of("group_by", "secondary_rate")) {
-      if (!FieldRules.isSet(limit.get(field))) {
-        limit.remove(field);
+      if (!FieldRules.isSet(quotaFields.get(field))) {
+        quotaFields.remove(field);
       }
     }
     return new JsonItem(
-        limit,
-        FieldRules.ofApi()
+        quotaFields,
+        FieldRules.forApiFormat()
             .showValues("path")
             .ignore("name type")
-            .withDefaults(Json.of("group_by", "ip")));
+            .addDefaults(Json.of("group_by", "ip")));
   }
 }

@@ -31,7 +31,7 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
 public final class TransitComparer {
   private static final String SOFT_DELETED = "soft_deleted";
 
-  private static final List<String> SETTINGS =
+  private static final List<String> SETTING_NAMES =
       List.of(
           "min_decryption_version",
           "min_encryption_version",
@@ -41,7 +41,7 @@ public final class TransitComparer {
           "auto_rotate_period",
           SOFT_DELETED);
 
-  public static final Difference MISSING =
+  public static final Difference MISSING_KEY =
       Difference.MISSING.withOmissions(List.of(IntendedOmission.NEWER_KEY_VERSIONS.note()));
 
   private TransitComparer() {}
@@ -54,18 +54,19 @@ public final class TransitComparer {
     return Json.objectOrEmpty(backup, "policy");
   }
 
-  public static LiveComparison compare(LiveMount engine, String target, JsonObject backup)
+  public static LiveComparison compare(LiveMount engine, String keyPath, JsonObject backup)
       throws IOException, InterruptedException {
-    Optional<JsonObject> found = engine.read(target);
-    if (found.isEmpty()) {
-      return new LiveComparison(MISSING, () -> restore(engine, target, backup));
+    Optional<JsonObject> liveKey = engine.read(keyPath);
+    if (liveKey.isEmpty()) {
+      return new LiveComparison(MISSING_KEY, () -> restore(engine, keyPath, backup));
     }
     JsonObject policy = policyOf(backup);
-    if (!hasVersionsOf(engine, target, found.get(), policy)) {
-      return LiveComparison.of(Difference.notWrittenBecause(ItemProblem.DIFFERENT_KEY.note()));
+    if (!isSameKeyWithAllVersions(engine, keyPath, liveKey.get(), policy)) {
+      return LiveComparison.withoutWrite(
+          Difference.notWrittenBecause(ItemProblem.DIFFERENT_KEY.note()));
     }
-    JsonObject live = settings(found.get());
-    JsonObject wanted = settings(policy);
+    JsonObject live = settingsOf(liveKey.get());
+    JsonObject wanted = settingsOf(policy);
     wanted
         .asMap()
         .computeIfPresent("auto_rotate_period", (_, period) -> Mount.nanosToSeconds(period));
@@ -75,41 +76,43 @@ public final class TransitComparer {
       problems.add(ItemProblem.NEEDS_EXACT.note(flag));
     }
     // Compare only the settings that the running server has. Settings that exist in only one of
-    // Vault and OpenBao are reported separately, by Products.lostOptions.
+    // Vault and OpenBao are reported separately, by Products.lostOptionNotes.
     wanted.keySet().retainAll(live.keySet());
-    JsonItem item = new JsonItem(wanted, FieldRules.ofApi());
+    JsonItem item = new JsonItem(wanted, FieldRules.forApiFormat());
     Difference difference = item.differenceTo(live, State.DIFFERENT).withProblems(problems);
-    if (number(found.get(), "latest_version") > number(policy, "latest_version")) {
+    if (numberOrZero(liveKey.get(), "latest_version") > numberOrZero(policy, "latest_version")) {
       difference =
           difference.withOmissions(
               List.of(MergeSkipReason.KEPT_CREDENTIALS.note("latest_version")));
     }
-    return new LiveComparison(difference, () -> configure(engine, target, item.changesTo(live)));
+    return new LiveComparison(
+        difference, () -> configure(engine, keyPath, item.patchBodyFor(live)));
   }
 
-  private static JsonObject settings(JsonObject key) {
+  private static JsonObject settingsOf(JsonObject key) {
     JsonObject settings = new JsonObject();
-    SETTINGS.stream().filter(key::has).forEach(name -> settings.add(name, key.get(name)));
+    SETTING_NAMES.stream().filter(key::has).forEach(name -> settings.add(name, key.get(name)));
     return settings;
   }
 
   /** Returns whether the live key is the snapshot's key, and still has all of its versions. */
-  private static boolean hasVersionsOf(
-      LiveMount engine, String target, JsonObject live, JsonObject policy)
+  private static boolean isSameKeyWithAllVersions(
+      LiveMount engine, String keyPath, JsonObject live, JsonObject policy)
       throws IOException, InterruptedException {
-    if (number(live, "latest_version") < number(policy, "latest_version")
-        || number(live, "min_available_version") > number(policy, "min_available_version")) {
+    if (numberOrZero(live, "latest_version") < numberOrZero(policy, "latest_version")
+        || numberOrZero(live, "min_available_version")
+            > numberOrZero(policy, "min_available_version")) {
       return false;
     }
     if (!live.has("keys") && !isExternal(live)) {
       // Vault lists no versions for keys of type hmac, so identify the key by having Vault verify
       // an HMAC computed with the snapshot's key material.
-      byte[] key = newestKey(policy, "key");
-      return key.length > 0 && acceptsHmac(engine, target, policy, key);
+      byte[] key = newestKeyMaterial(policy, "key");
+      return key.length > 0 && acceptsHmac(engine, keyPath, policy, key);
     }
     boolean looksSame =
-        isExternal(live) ? hasSameExternalKeys(live, policy) : hasSameTimes(live, policy);
-    return looksSame && !hasOtherHmacKey(engine, target, policy);
+        isExternal(live) ? hasSameExternalKeys(live, policy) : hasSameCreationTimes(live, policy);
+    return looksSame && !hasOtherHmacKey(engine, keyPath, policy);
   }
 
   /**
@@ -125,12 +128,12 @@ public final class TransitComparer {
    * which proves that it is a different key. Creation times can't prove that, because two keys can
    * be created in the same second, but each key version has a random HMAC key.
    */
-  private static boolean hasOtherHmacKey(LiveMount engine, String target, JsonObject policy)
+  private static boolean hasOtherHmacKey(LiveMount engine, String keyPath, JsonObject policy)
       throws IOException, InterruptedException {
-    byte[] key = newestKey(policy, "hmac_key");
+    byte[] key = newestKeyMaterial(policy, "hmac_key");
     try {
-      return key.length > 0 && !acceptsHmac(engine, target, policy, key);
-    } catch (VaultException unknown) {
+      return key.length > 0 && !acceptsHmac(engine, keyPath, policy, key);
+    } catch (VaultException ignored) {
       // An error doesn't prove that the key differs: the token may lack permission to verify, or
       // the key version may be disabled.
       return false;
@@ -147,63 +150,65 @@ public final class TransitComparer {
                 .equals(Json.objectOrEmpty(versions, version.getKey()).get("external_key_ref")));
   }
 
-  private static byte[] newestKey(JsonObject policy, String field) {
-    String version = Long.toString(number(policy, "latest_version"));
+  private static byte[] newestKeyMaterial(JsonObject policy, String field) {
+    String version = Long.toString(numberOrZero(policy, "latest_version"));
     JsonObject newest = Json.objectOrEmpty(Json.objectOrEmpty(policy, "keys"), version);
     return Base64.getDecoder().decode(Json.text(newest, field).orElse(""));
   }
 
-  private static boolean acceptsHmac(LiveMount engine, String target, JsonObject policy, byte[] key)
+  private static boolean acceptsHmac(
+      LiveMount engine, String keyPath, JsonObject policy, byte[] key)
       throws IOException, InterruptedException {
-    long version = number(policy, "latest_version");
+    long version = numberOrZero(policy, "latest_version");
     byte[] input = "vault-snapshot".getBytes(UTF_8);
     Base64.Encoder base64 = Base64.getEncoder();
     String hmac = "vault:v" + version + ":" + base64.encodeToString(Sha256.hmac(key, input));
     JsonObject body = Json.of("input", base64.encodeToString(input), "hmac", hmac);
-    return Json.flag(engine.api().write(pathFor(engine, "verify/", target), body, body), "valid")
+    return Json.flag(
+            engine.api().write(operationPath(engine, "verify/", keyPath), body, body), "valid")
         .orElse(false);
   }
 
-  private static boolean hasSameTimes(JsonObject live, JsonObject policy) {
+  private static boolean hasSameCreationTimes(JsonObject live, JsonObject policy) {
     JsonObject versions = Json.objectOrEmpty(policy, "keys");
     return Json.objectOrEmpty(live, "keys").entrySet().stream()
         .filter(version -> versions.has(version.getKey()))
         .allMatch(version ->
             createdAt(version.getValue())
-                == number(Json.objectOrEmpty(versions, version.getKey()), "creation_time"));
+                == numberOrZero(Json.objectOrEmpty(versions, version.getKey()), "creation_time"));
   }
 
-  private static void restore(LiveMount engine, String target, JsonObject backup)
+  private static void restore(LiveMount engine, String keyPath, JsonObject backup)
       throws IOException, InterruptedException {
     byte[] json = backup.toString().getBytes(UTF_8);
     JsonObject body = Json.of("backup", Base64.getEncoder().encodeToString(json));
-    engine.api().write(pathFor(engine, "restore/", target), body, body);
+    engine.api().write(operationPath(engine, "restore/", keyPath), body, body);
   }
 
   /**
    * Updates a transit key's settings. OpenBao's {@code soft_deleted} flag isn't part of the key's
    * configuration, and is set and cleared through separate endpoints.
    */
-  private static void configure(LiveMount engine, String target, JsonObject changes)
+  private static void configure(LiveMount engine, String keyPath, JsonObject changes)
       throws IOException, InterruptedException {
     Optional<Boolean> softDeleted = Json.flag(changes, SOFT_DELETED);
     changes.remove(SOFT_DELETED);
     if (softDeleted.equals(Optional.of(false))) {
-      engine.write(target + "/soft-delete-restore", Json.of());
+      engine.write(keyPath + "/soft-delete-restore", Json.of());
     }
     if (!changes.isEmpty()) {
-      engine.write(target + "/config", changes);
+      engine.write(keyPath + "/config", changes);
     }
     if (softDeleted.equals(Optional.of(true))) {
-      engine.api().delete(engine.path() + target + "/soft-delete");
+      engine.api().delete(engine.path() + keyPath + "/soft-delete");
     }
   }
 
-  private static String pathFor(LiveMount engine, String operation, String key) {
+  private static String operationPath(LiveMount engine, String operation, String key) {
     return engine.path() + key.replaceFirst("^keys/", operation);
   }
 
-  private static long number(JsonObject key, String name) {
+  private static long numberOrZero(JsonObject key, String name) {
     return Json.wholeNumber(key, name).orElse(0L);
   }
 

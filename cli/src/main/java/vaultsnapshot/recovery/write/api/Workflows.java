@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 
 /** Compares and writes workflows, which only OpenBao has, under {@code sys/workflows}. */
-public record Workflows(LiveMount system, SourceAndTargetProducts products) {
+public record Workflows(LiveMount systemMount, SourceAndTargetProducts products) {
   public static final String API_PREFIX = "workflows/manage/";
 
   private static final String VERSION = "version";
@@ -22,23 +22,26 @@ public record Workflows(LiveMount system, SourceAndTargetProducts products) {
    * Compares a stored workflow with the running cluster. The record needs no conversion, because
    * the API uses the stored field names and a write replaces all fields.
    */
-  LiveComparison compare(String target, JsonObject stored)
+  LiveComparison compare(String targetPath, JsonObject stored)
       throws IOException, InterruptedException {
-    if (!products.toOpenBao()) {
-      return LiveComparison.of(Difference.notWrittenBecause(ItemProblem.NEEDS_OPENBAO.note()));
+    if (!products.isTargetOpenBao()) {
+      return LiveComparison.withoutWrite(
+          Difference.notWrittenBecause(ItemProblem.NEEDS_OPENBAO.note()));
     }
-    Optional<JsonObject> live = system.read(target);
+    Optional<JsonObject> live = systemMount.read(targetPath);
     JsonObject wanted = stored.deepCopy();
     wanted.remove(VERSION);
     JsonObject body = wanted.deepCopy();
     // Use check-and-set, so that OpenBao refuses the write if the workflow has changed since this
     // read. The value -1 requires that the workflow doesn't exist.
-    body.addProperty("cas", live.flatMap(now -> Json.wholeNumber(now, VERSION)).orElse(-1L));
+    body.addProperty(
+        "cas", live.flatMap(liveWorkflow -> Json.wholeNumber(liveWorkflow, VERSION)).orElse(-1L));
     LiveComparison comparison =
-        new JsonItem(wanted, FieldRules.ofApi().ignore("path " + VERSION))
-            .compare(live, State.LOSES_VALUE, _ -> system.write(target, body));
+        new JsonItem(wanted, FieldRules.forApiFormat().ignore("path " + VERSION))
+            .compare(live, State.LOSES_VALUE, _ -> systemMount.write(targetPath, body));
     return live.isEmpty() && Json.flag(wanted, "allow_unauthenticated").orElse(false)
-        ? comparison.with(Difference.of(State.MISSING, List.of(SideEffect.UNAUTHENTICATED.note())))
+        ? comparison.withDifference(
+            Difference.of(State.MISSING, List.of(SideEffect.UNAUTHENTICATED.note())))
         : comparison;
   }
 }

@@ -15,33 +15,33 @@ import vaultsnapshot.recovery.write.api.Policies;
 /**
  * The groups and policies that a member inherits from a group.
  *
- * @param groups the IDs of the group and of every group above it
+ * @param groupIds the IDs of the group and of every group above it
  * @param policies the policies of all those groups
  */
-record GroupAncestry(Set<String> groups, Set<String> policies) {
+record GroupAncestry(Set<String> groupIds, Set<String> policies) {
   /**
    * Collects a group's ancestors and their policies by following the parent groups.
    *
-   * @param states returns all states of a group to consider, given its ID, for example its states
-   *     before and after the run. The result is their union
+   * @param statesOfGroup returns all states of a group to consider, given its ID, for example its
+   *     states before and after the run. The result is their union
    */
-  static GroupAncestry of(String group, Function<String, Stream<Identity>> states) {
-    Set<String> groups = new HashSet<>();
+  static GroupAncestry of(String groupId, Function<String, Stream<Identity>> statesOfGroup) {
+    Set<String> groupIds = new HashSet<>();
     List<String> policies = new ArrayList<>();
-    Deque<String> open = new ArrayDeque<>(List.of(group));
-    while (!open.isEmpty()) {
-      String id = open.remove();
-      if (groups.add(id)) {
-        for (Identity state : states.apply(id).toList()) {
+    Deque<String> pendingIds = new ArrayDeque<>(List.of(groupId));
+    while (!pendingIds.isEmpty()) {
+      String id = pendingIds.remove();
+      if (groupIds.add(id)) {
+        for (Identity state : statesOfGroup.apply(id).toList()) {
           policies.addAll(state.policies());
-          open.addAll(state.parents());
+          pendingIds.addAll(state.parentIds());
         }
       }
     }
-    return new GroupAncestry(groups, Policies.normalizedDifference(policies, List.of()));
+    return new GroupAncestry(groupIds, Policies.lowerCaseNamesNotIn(policies, List.of()));
   }
 
   Set<String> groupsAndPolicies() {
-    return Stream.concat(groups.stream(), policies.stream()).collect(Collectors.toSet());
+    return Stream.concat(groupIds.stream(), policies.stream()).collect(Collectors.toSet());
   }
 }

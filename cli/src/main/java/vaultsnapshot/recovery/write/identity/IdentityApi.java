@@ -17,14 +17,14 @@ interface IdentityApi {
    */
   Optional<JsonObject> read(String path) throws IOException, InterruptedException;
 
-  List<String> entityIds() throws IOException, InterruptedException;
+  List<String> listEntityIds() throws IOException, InterruptedException;
 
   /**
    * Creates or updates an entity, a group or an alias.
    *
-   * @param secret the part of {@code body} that no error message may contain
+   * @param sensitiveFields the part of {@code body} that no error message may contain
    */
-  void write(String path, JsonObject body, JsonObject secret)
+  void write(String path, JsonObject body, JsonObject sensitiveFields)
       throws IOException, InterruptedException;
 
   void delete(String path) throws IOException, InterruptedException;
@@ -39,22 +39,22 @@ interface IdentityApi {
     }
 
     @Override
-    public List<String> entityIds() throws IOException, InterruptedException {
-      LiveMount live = mount.run();
-      return live.api().list(live.path() + "entity/id");
+    public List<String> listEntityIds() throws IOException, InterruptedException {
+      LiveMount liveMount = mount.run();
+      return liveMount.api().list(liveMount.path() + "entity/id");
     }
 
     @Override
-    public void write(String path, JsonObject body, JsonObject secret)
+    public void write(String path, JsonObject body, JsonObject sensitiveFields)
         throws IOException, InterruptedException {
-      LiveMount live = mount.run();
-      live.api().write(live.path() + path, body, secret);
+      LiveMount liveMount = mount.run();
+      liveMount.api().write(liveMount.path() + path, body, sensitiveFields);
     }
 
     @Override
     public void delete(String path) throws IOException, InterruptedException {
-      LiveMount live = mount.run();
-      live.api().delete(live.path() + path);
+      LiveMount liveMount = mount.run();
+      liveMount.api().delete(liveMount.path() + path);
     }
   }
 }

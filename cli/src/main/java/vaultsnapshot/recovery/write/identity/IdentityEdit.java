@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.write.api.Policies;
  *     be created
  */
 record IdentityEdit(Optional<Identity> current, Identity wanted) {
-  static final FieldRules RULES = FieldRules.ofApi().showValues("policies aliases");
+  static final FieldRules RULES = FieldRules.forApiFormat().showValues("policies aliases");
 
   /**
    * The fields whose whole value is compared and reverted. Memberships aren't among them, because
@@ -37,7 +37,9 @@ record IdentityEdit(Optional<Identity> current, Identity wanted) {
   static IdentityEdit of(WantedWrite.EntityOrGroup write) {
     return new IdentityEdit(
         write.current(),
-        write.wanted().orElseGet(() -> write.current().orElseThrow().withoutLinks()));
+        write
+            .wanted()
+            .orElseGet(() -> write.current().orElseThrow().withoutAliasesAndMemberships()));
   }
 
   String id() {
@@ -45,11 +47,11 @@ record IdentityEdit(Optional<Identity> current, Identity wanted) {
   }
 
   JsonObject currentFields() {
-    return current.map(Identity::fields).orElseGet(JsonObject::new);
+    return current.map(Identity::comparedFields).orElseGet(JsonObject::new);
   }
 
   List<String> changedFields() {
-    return RULES.differingFields(WHOLE_VALUE_FIELDS, currentFields(), wanted.fields());
+    return RULES.differingFields(WHOLE_VALUE_FIELDS, currentFields(), wanted.comparedFields());
   }
 
   JsonObject changedSettings() {
@@ -63,11 +65,11 @@ record IdentityEdit(Optional<Identity> current, Identity wanted) {
   }
 
   Set<String> gainedPolicies() {
-    return Policies.normalizedDifference(wanted.policies(), currentPolicies());
+    return Policies.lowerCaseNamesNotIn(wanted.policies(), currentPolicies());
   }
 
   Set<String> lostPolicies() {
-    return Policies.normalizedDifference(currentPolicies(), wanted.policies());
+    return Policies.lowerCaseNamesNotIn(currentPolicies(), wanted.policies());
   }
 
   boolean losesPolicies() {
@@ -87,13 +89,13 @@ record IdentityEdit(Optional<Identity> current, Identity wanted) {
   }
 
   /**
-   * Returns the memberships that this edit adds if {@code gained}, or else those that it removes.
+   * Returns the memberships that this edit adds if {@code isGain}, or else those that it removes.
    */
-  Set<Membership> memberships(boolean gained) {
+  Set<Membership> changedMemberships(boolean isGain) {
     Set<Membership> before =
         current.stream().flatMap(Membership::storedIn).collect(Collectors.toSet());
     Set<Membership> after = Membership.storedIn(wanted).collect(Collectors.toSet());
-    (gained ? after : before).removeAll(gained ? before : after);
-    return gained ? after : before;
+    (isGain ? after : before).removeAll(isGain ? before : after);
+    return isGain ? after : before;
   }
 }

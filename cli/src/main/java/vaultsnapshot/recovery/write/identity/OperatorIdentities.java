@@ -33,24 +33,26 @@ final class OperatorIdentities {
       OperatorAccess access, Collection<IdentityEdit> edits, Predicate<String> isRewritten) {
     this.access = access;
     this.isRewritten = isRewritten;
-    this.operatorEdits = edits.stream().filter(this::includes).toList();
+    this.operatorEdits = edits.stream().filter(this::mayAffectOperator).toList();
     boolean rewritesOperatorPolicy = access.policies().stream().anyMatch(isRewritten);
     boolean leavesGroup =
-        edits.stream().flatMap(edit -> edit.memberships(false).stream()).anyMatch(this::isMember);
+        edits.stream()
+            .flatMap(edit -> edit.changedMemberships(false).stream())
+            .anyMatch(this::isOperatorMembership);
     this.rewritesPolicyOrLeavesGroup = rewritesOperatorPolicy || leavesGroup;
   }
 
   /** Returns whether an edit may change the operator's entity or one of its groups. */
-  boolean includes(IdentityEdit edit) {
-    return edit.current().filter(access::mayInclude).isPresent();
+  boolean mayAffectOperator(IdentityEdit edit) {
+    return edit.current().filter(access::mayBeEntityOrGroup).isPresent();
   }
 
   /**
    * Returns whether the member in this membership is the operator's entity or one of the operator's
    * groups.
    */
-  boolean isMember(Membership link) {
-    return access.includes(link.member());
+  boolean isOperatorMembership(Membership membership) {
+    return access.isEntityOrGroupId(membership.memberId());
   }
 
   boolean mayLoseRights() {
@@ -63,16 +65,17 @@ final class OperatorIdentities {
    * because its final list of policies can only be written later. The set is empty if no such
    * request is needed.
    */
-  Set<String> attachedFirst(IdentityEdit edit) {
-    if (!includes(edit) || mustDetach(edit)) {
+  Set<String> policiesToAttachEarly(IdentityEdit edit) {
+    if (!mayAffectOperator(edit) || mustDetach(edit)) {
       return Set.of();
     }
-    Set<String> safe = new TreeSet<>(edit.gainedPolicies());
-    boolean waitsForOperatorPolicy = safe.removeIf(isRewritten.and(access.policies()::contains));
+    Set<String> safePolicies = new TreeSet<>(edit.gainedPolicies());
+    boolean waitsForOperatorPolicy =
+        safePolicies.removeIf(isRewritten.and(access.policies()::contains));
     long editsThatLosePolicies = operatorEdits.stream().filter(IdentityEdit::losesPolicies).count();
     boolean hasOtherLosses = rewritesPolicyOrLeavesGroup || editsThatLosePolicies > 1;
     boolean isOneOfSeveralLosses = edit.losesPolicies() && hasOtherLosses;
-    return waitsForOperatorPolicy || isOneOfSeveralLosses ? safe : Set.of();
+    return waitsForOperatorPolicy || isOneOfSeveralLosses ? safePolicies : Set.of();
   }
 
   /**
@@ -81,7 +84,7 @@ final class OperatorIdentities {
    * permission to attach the others.
    */
   boolean replacesPoliciesInOneRequest(IdentityEdit edit, boolean isRenamed) {
-    if (!includes(edit) || yieldsToOperatorGroup(edit)) {
+    if (!mayAffectOperator(edit) || yieldsToOperatorGroup(edit)) {
       return false;
     }
     boolean gainsUnderSameName = gainsPolicies(edit) && !isRenamed;
@@ -128,26 +131,29 @@ final class OperatorIdentities {
     return !edit.lostRewrittenPolicies(isRewritten).isEmpty();
   }
 
-  List<OperatorAccessChange> changes(IdentityEdit edit, Set<String> gained, Set<String> lost) {
-    if (!includes(edit)) {
+  List<OperatorAccessChange> accessChanges(
+      IdentityEdit edit, Set<String> gainedPolicies, Set<String> lostPolicies) {
+    if (!mayAffectOperator(edit)) {
       return List.of();
     }
     return Stream.concat(
-            gained.stream()
+            gainedPolicies.stream()
                 .map(name ->
                     new OperatorAccessChange(
                         edit.id(), OperatorAccessChange.Kind.GAINS_POLICY, name)),
-            lost.stream()
+            lostPolicies.stream()
                 .map(name ->
                     new OperatorAccessChange(
                         edit.id(), OperatorAccessChange.Kind.LOSES_POLICY, name)))
         .toList();
   }
 
-  List<OperatorAccessChange> changes(List<Membership> links, OperatorAccessChange.Kind kind) {
-    return links.stream()
-        .filter(this::isMember)
-        .map(link -> new OperatorAccessChange(link.member(), kind, link.group()))
+  List<OperatorAccessChange> accessChanges(
+      List<Membership> memberships, OperatorAccessChange.Kind kind) {
+    return memberships.stream()
+        .filter(this::isOperatorMembership)
+        .map(membership ->
+            new OperatorAccessChange(membership.memberId(), kind, membership.groupId()))
         .toList();
   }
 }

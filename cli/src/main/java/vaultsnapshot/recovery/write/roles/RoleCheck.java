@@ -19,8 +19,8 @@ import vaultsnapshot.recovery.snapshot.items.FieldRules;
  * @param keepsCase whether the server stores the names of roles and groups as given, instead of in
  *     lower case
  */
-record RoleCheck(RoleKind kind, String name, boolean openBao, boolean keepsCase) {
-  private static final List<String> CONSTRAINTS =
+record RoleCheck(RoleKind kind, String name, boolean isOpenBao, boolean keepsCase) {
+  private static final List<String> CONSTRAINT_FIELDS =
       List.of(
           "token_bound_cidrs",
           "bind_secret_id",
@@ -31,8 +31,8 @@ record RoleCheck(RoleKind kind, String name, boolean openBao, boolean keepsCase)
 
   /** Returns whether the role has only known fields, in the server's current format. */
   boolean hasOnlyKnownFields(JsonObject role) {
-    return role.keySet().stream().allMatch(field -> isKnown(role, field))
-        && kind.serverFilledFields(openBao).stream()
+    return role.keySet().stream().allMatch(field -> isKnownField(role, field))
+        && kind.serverFilledFields(isOpenBao).stream()
             .allMatch(field ->
                 role.get(field) instanceof JsonPrimitive value && !value.getAsString().isEmpty())
         // The API joins an LDAP user's groups with commas, so these names can't be read back.
@@ -61,25 +61,26 @@ record RoleCheck(RoleKind kind, String name, boolean openBao, boolean keepsCase)
   }
 
   private boolean isNormalized(List<String> names, boolean allowsCapitals) {
-    Stream<String> stored =
+    Stream<String> normalizedNames =
         names.stream()
             .map(each -> allowsCapitals ? each : each.toLowerCase(Locale.ROOT))
             .map(String::strip)
             .filter(each -> !each.isEmpty());
     return names.equals(
-        (kind == RoleKind.OKTA_USER ? stored : stored.distinct().sorted()).toList());
+        (kind == RoleKind.OKTA_USER ? normalizedNames : normalizedNames.distinct().sorted())
+            .toList());
   }
 
-  private boolean isKnown(JsonObject role, String field) {
+  private boolean isKnownField(JsonObject role, String field) {
     JsonElement value = role.get(field);
     return switch (field) {
       case "name" -> value.equals(new JsonPrimitive(name));
       case "key_type" -> value.equals(new JsonPrimitive("ca"));
-      case "role_version" -> value.equals(new JsonPrimitive(openBao ? 4 : 3));
+      case "role_version" -> value.equals(new JsonPrimitive(isOpenBao ? 4 : 3));
       default ->
           !FieldRules.isSet(value)
-              || kind.credentials().contains(field)
-              || (kind.writable().contains(field)
+              || kind.credentialFields().contains(field)
+              || (kind.writableFields().contains(field)
                   && (!kind.isDeprecated(field) || value.equals(role.get("token_" + field))));
     };
   }
@@ -92,11 +93,11 @@ record RoleCheck(RoleKind kind, String name, boolean openBao, boolean keepsCase)
   boolean passesValidation(JsonObject role) {
     long ttl = Json.wholeNumber(role, "token_ttl").orElse(0L);
     long maxTtl = Json.wholeNumber(role, "token_max_ttl").orElse(0L);
-    boolean bindsTwice =
+    boolean hasBothIpBindings =
         StoredRole.isSet(role, "token_strictly_bind_ip")
             && StoredRole.isSet(role, "token_bound_cidrs");
     return (maxTtl == 0 || ttl <= maxTtl)
-        && !bindsTwice
+        && !hasBothIpBindings
         && hasValidTokenType(role)
         && hasValidClaims(role)
         && hasConstraint(role);
@@ -113,9 +114,10 @@ record RoleCheck(RoleKind kind, String name, boolean openBao, boolean keepsCase)
   }
 
   private boolean hasConstraint(JsonObject role) {
-    boolean needsOne =
+    boolean needsConstraint =
         kind == RoleKind.APPROLE || Json.text(role, "role_type").equals(Optional.of("jwt"));
-    return !needsOne || CONSTRAINTS.stream().anyMatch(field -> StoredRole.isSet(role, field));
+    return !needsConstraint
+        || CONSTRAINT_FIELDS.stream().anyMatch(field -> StoredRole.isSet(role, field));
   }
 
   private static boolean hasValidClaims(JsonObject role) {

@@ -19,14 +19,14 @@ enum RoleKind {
       """
       policies period bind_secret_id secret_id_num_uses secret_id_ttl secret_id_bound_cidrs\
       """,
-      /* credentials= */ "role_id hmac_key lower_case_role_name secret_id_prefix",
+      /* credentialFields= */ "role_id hmac_key lower_case_role_name secret_id_prefix",
       /* serverFilledFields= */ "bind_secret_id"),
   USERPASS(
       "auth/userpass",
       "user/",
       "users/",
       "policies ttl max_ttl bound_cidrs",
-      /* credentials= */ "password_hash password",
+      /* credentialFields= */ "password_hash password",
       /* serverFilledFields= */ ""),
   KUBERNETES(
       "auth/kubernetes",
@@ -37,7 +37,7 @@ enum RoleKind {
       bound_service_account_namespaces bound_service_account_namespace_selector audience
       alias_name_source\
       """,
-      /* credentials= */ "",
+      /* credentialFields= */ "",
       /* serverFilledFields= */ "alias_name_source"),
   JWT(
       "auth/(jwt|oidc)",
@@ -50,7 +50,7 @@ enum RoleKind {
       allowed_redirect_uris callback_mode poll_interval verbose_oidc_logging max_age
       user_claim_json_pointer oidc_disable_confirmation token_policies_template_claims\
       """,
-      /* credentials= */ "",
+      /* credentialFields= */ "",
       /* serverFilledFields= */ "role_type bound_claims_type openbao:callback_mode"),
   CERT(
       "auth/cert",
@@ -63,7 +63,7 @@ enum RoleKind {
       allowed_metadata_extensions ocsp_ca_certificates ocsp_enabled ocsp_servers_override
       ocsp_fail_open ocsp_query_all_servers ocsp_this_update_max_age ocsp_max_retries\
       """,
-      /* credentials= */ "",
+      /* credentialFields= */ "",
       /* serverFilledFields= */ "name display_name vault:ocsp_max_retries"),
   LDAP_GROUP("auth/ldap", "group/", "groups/", "policies"),
   LDAP_USER("auth/ldap", "user/", "users/", "policies groups"),
@@ -79,7 +79,7 @@ enum RoleKind {
       disallowed_policies allowed_policies_glob disallowed_policies_glob orphan path_suffix
       renewable allowed_entity_aliases\
       """,
-      /* credentials= */ "",
+      /* credentialFields= */ "",
       /* serverFilledFields= */ "name token_type renewable"),
   DATABASE(
       "database",
@@ -89,7 +89,7 @@ enum RoleKind {
       db_name creation_statements revocation_statements rollback_statements renew_statements
       default_ttl max_ttl credential_type\
       """,
-      /* credentials= */ "",
+      /* credentialFields= */ "",
       /* serverFilledFields= */ ""),
   SSH(
       "ssh",
@@ -104,7 +104,7 @@ enum RoleKind {
       allow_commas_in_identity_templates allow_wildcards_in_identity_templates key_id_format
       allowed_user_key_lengths algorithm_signer not_before_duration issuer_ref\
       """,
-      /* credentials= */ "",
+      /* credentialFields= */ "",
       /* serverFilledFields= */ "role_version key_type ttl max_ttl algorithm_signer not_before_duration openbao:issuer_ref");
 
   /**
@@ -118,37 +118,41 @@ enum RoleKind {
       alias_metadata\
       """;
 
-  private final String mountType;
+  private final String mountTypeRegex;
   private final String storagePrefix;
   private final String apiPrefix;
-  private final List<String> writable;
-  private final String credentials;
+  private final List<String> writableFields;
+  private final String credentialFields;
   private final String serverFilledFields;
   private final boolean isMapping;
 
   /** Creates a kind of {@linkplain #isMapping mapping}, which has no token fields. */
-  RoleKind(String mountType, String storagePrefix, String apiPrefix, String writable) {
-    this.mountType = mountType;
+  RoleKind(String mountTypeRegex, String storagePrefix, String apiPrefix, String writableFields) {
+    this.mountTypeRegex = mountTypeRegex;
     this.storagePrefix = storagePrefix;
     this.apiPrefix = apiPrefix;
-    this.writable = words(writable);
-    this.credentials = "";
+    this.writableFields = words(writableFields);
+    this.credentialFields = "";
     this.serverFilledFields = "";
     this.isMapping = true;
   }
 
   RoleKind(
-      String mountType,
+      String mountTypeRegex,
       String storagePrefix,
       String apiPrefix,
-      String writable,
-      String credentials,
+      String writableFields,
+      String credentialFields,
       String serverFilledFields) {
-    this.mountType = mountType;
+    this.mountTypeRegex = mountTypeRegex;
     this.storagePrefix = storagePrefix;
     this.apiPrefix = apiPrefix;
-    this.writable = words(mountType.startsWith("auth/") ? writable + " " + TOKEN_FIELDS : writable);
-    this.credentials = credentials;
+    this.writableFields =
+        words(
+            mountTypeRegex.startsWith("auth/")
+                ? writableFields + " " + TOKEN_FIELDS
+                : writableFields);
+    this.credentialFields = credentialFields;
     this.serverFilledFields = serverFilledFields;
     this.isMapping = false;
   }
@@ -159,7 +163,7 @@ enum RoleKind {
    */
   static Optional<RoleKind> of(Mount mount, String key) {
     return Stream.of(values())
-        .filter(kind -> ItemTable.kindOf(mount).matches(kind.mountType))
+        .filter(kind -> ItemTable.kindOf(mount).matches(kind.mountTypeRegex))
         .filter(kind -> key.matches(kind.storagePrefix + "[^/]+"))
         .findFirst();
   }
@@ -186,8 +190,8 @@ enum RoleKind {
     return !isMapping && this != SSH && this != CERT;
   }
 
-  List<String> writable() {
-    return writable;
+  List<String> writableFields() {
+    return writableFields;
   }
 
   /**
@@ -195,16 +199,16 @@ enum RoleKind {
    * has any, its roles can only be reverted through the API while they still exist with the same
    * values in these fields.
    */
-  List<String> credentials() {
-    return words(credentials);
+  List<String> credentialFields() {
+    return words(credentialFields);
   }
 
   /**
    * Returns the fields that the server fills in on every write. A stored role that lacks one of
    * them has an older format, which the API can't reproduce.
    */
-  List<String> serverFilledFields(boolean openBao) {
-    return words(serverFilledFields.replace(openBao ? "openbao:" : "vault:", "")).stream()
+  List<String> serverFilledFields(boolean isOpenBao) {
+    return words(serverFilledFields.replace(isOpenBao ? "openbao:" : "vault:", "")).stream()
         .filter(field -> !field.contains(":"))
         .toList();
   }
@@ -214,7 +218,7 @@ enum RoleKind {
    * policies} is of {@code token_policies}.
    */
   boolean isDeprecated(String field) {
-    return writable().contains("token_" + field);
+    return writableFields().contains("token_" + field);
   }
 
   private static List<String> words(String text) {

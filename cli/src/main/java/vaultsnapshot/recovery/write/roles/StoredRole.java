@@ -21,14 +21,14 @@ final class StoredRole {
    * For {@code credential_type}, only passwords are supported: the other types come with a {@code
    * credential_config}, which an API write can't clear.
    */
-  private static final Map<String, List<String>> ENUMS =
+  private static final Map<String, List<String>> ENUM_NAMES_BY_FIELD =
       Map.of(
           "token_type",
           List.of("default", "service", "batch", "default-service", "default-batch"),
           "credential_type",
           List.of("password"));
 
-  private static final Set<String> MAPS =
+  private static final Set<String> MAP_FIELDS =
       Set.of(
           "alias_metadata",
           "bound_claims",
@@ -46,20 +46,20 @@ final class StoredRole {
    * Converts a role's storage record to the API's format. Returns empty if the API can't express
    * one of its values.
    */
-  static Optional<JsonObject> toApi(RoleKind kind, JsonObject record) {
-    JsonObject flat = record.deepCopy();
+  static Optional<JsonObject> toApiFormat(RoleKind kind, JsonObject record) {
+    JsonObject flatRecord = record.deepCopy();
     if (kind == RoleKind.DATABASE) {
       // Ignore the stored name, because Vault 2.0 stores it only when a role is updated, not when
       // it is created.
-      flat.remove("name");
-      if (flat.remove("statements") instanceof JsonObject statements) {
-        statements.asMap().forEach((name, value) -> flat.add(name + "_statements", value));
+      flatRecord.remove("name");
+      if (flatRecord.remove("statements") instanceof JsonObject statements) {
+        statements.asMap().forEach((name, value) -> flatRecord.add(name + "_statements", value));
       }
     }
     JsonObject role = new JsonObject();
-    for (String stored : flat.keySet()) {
-      String field = ApiFields.apiNameOfStoredField(stored);
-      Optional<JsonElement> value = convert(field, flat.get(stored));
+    for (String storedField : flatRecord.keySet()) {
+      String field = ApiFields.apiNameOfStoredField(storedField);
+      Optional<JsonElement> value = toApiValue(field, flatRecord.get(storedField));
       if (value.isEmpty() || role.has(field)) {
         return Optional.empty();
       }
@@ -71,7 +71,7 @@ final class StoredRole {
   /** Returns whether a value differs from what the server assumes for a missing field. */
   static boolean isSet(JsonObject role, String field) {
     return FieldRules.isSet(role.get(field))
-        && !role.get(field).equals(zero(field, role.get(field)));
+        && !role.get(field).equals(zeroValue(field, role.get(field)));
   }
 
   /**
@@ -79,10 +79,10 @@ final class StoredRole {
    *
    * @param example any value of the field, which shows its JSON type
    */
-  static JsonElement zero(String field, @Nullable JsonElement example) {
-    List<String> names = ENUMS.get(field);
-    if (names != null) {
-      return new JsonPrimitive(names.getFirst());
+  static JsonElement zeroValue(String field, @Nullable JsonElement example) {
+    List<String> enumNames = ENUM_NAMES_BY_FIELD.get(field);
+    if (enumNames != null) {
+      return new JsonPrimitive(enumNames.getFirst());
     }
     if (example instanceof JsonPrimitive value) {
       if (value.isBoolean()) {
@@ -90,21 +90,21 @@ final class StoredRole {
       }
       return value.isNumber() ? new JsonPrimitive(0) : new JsonPrimitive("");
     }
-    return MAPS.contains(field) ? new JsonObject() : new JsonArray();
+    return MAP_FIELDS.contains(field) ? new JsonObject() : new JsonArray();
   }
 
-  private static Optional<JsonElement> convert(String field, JsonElement value) {
+  private static Optional<JsonElement> toApiValue(String field, JsonElement value) {
     if (!(value instanceof JsonPrimitive primitive)) {
       return Optional.of(value);
     }
     String text = primitive.getAsString();
-    if (ApiFields.isDuration(field)) {
-      return seconds(primitive).map(JsonPrimitive::new);
+    if (ApiFields.isDurationField(field)) {
+      return toSeconds(primitive).map(JsonPrimitive::new);
     }
-    List<String> names = ENUMS.get(field);
-    if (names != null) {
-      return text.matches("\\d") && primitive.getAsInt() < names.size()
-          ? Optional.of(new JsonPrimitive(names.get(primitive.getAsInt())))
+    List<String> enumNames = ENUM_NAMES_BY_FIELD.get(field);
+    if (enumNames != null) {
+      return text.matches("\\d") && primitive.getAsInt() < enumNames.size()
+          ? Optional.of(new JsonPrimitive(enumNames.get(primitive.getAsInt())))
           : Optional.empty();
     }
     // Only accept non-negative integers of up to 15 digits. The API rejects some negative numbers,
@@ -119,10 +119,12 @@ final class StoredRole {
    * number of seconds. SSH roles store TTLs as strings, such as {@code 10m0s}. All other durations
    * are stored in nanoseconds.
    */
-  private static Optional<Long> seconds(JsonPrimitive duration) {
+  private static Optional<Long> toSeconds(JsonPrimitive duration) {
     String text = duration.getAsString();
     if (duration.isNumber()) {
-      return text.equals("0") ? Optional.of(0L) : ApiFields.duration(text).map(Duration::toSeconds);
+      return text.equals("0")
+          ? Optional.of(0L)
+          : ApiFields.parseDuration(text).map(Duration::toSeconds);
     }
     return GO_DURATION.matcher(text).matches()
         ? Optional.of(Duration.parse("PT" + text).toSeconds())

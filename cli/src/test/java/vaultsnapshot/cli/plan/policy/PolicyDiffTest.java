@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Policies have single quotes here. */
 final class PolicyDiffTest {
   private static List<String> diff(String before, String after) {
-    return PolicyDiff.rules(before.replace('\'', '"'), after.replace('\'', '"')).stream()
+    return PolicyDiff.diffRules(before.replace('\'', '"'), after.replace('\'', '"')).stream()
         .map(line -> line.replace('"', '\''))
         .toList();
   }

@@ -61,8 +61,8 @@ final class SavedPlanTest {
 
   private static List<Skip> outdated(Path file, Plan fresh)
       throws IOException, InterruptedException {
-    return new SavedPlanCheck(SavedPlan.read(file, Operation.UNDO).approved(), MACS, true)
-        .findOutdated(fresh, _ -> true, fresh);
+    return new SavedPlanCheck(SavedPlan.read(file, Operation.UNDO).approvedPlan(), MACS, true)
+        .findOutdatedReasons(fresh, _ -> true, fresh);
   }
 
   @Test
@@ -76,7 +76,7 @@ final class SavedPlanTest {
                     Action.CREATE,
                     "sys/policies/acl/odd",
                     new FieldDiff.PolicyDocument("policy", "", "# \uFFFD \u009b \u202e"))))) {
-      assertThat(SavedPlan.read(save(plan), Operation.UNDO).approved().plan()).isEqualTo(plan);
+      assertThat(SavedPlan.read(save(plan), Operation.UNDO).approvedPlan().plan()).isEqualTo(plan);
       assertThat(outdated(save(plan), plan)).isEmpty();
     }
   }

@@ -120,7 +120,7 @@ final class ShowCommandTest {
         .startsWith("Command:  undo\nSaved:    2026-12-24 16:30:00 UTC")
         .contains("by " + System.getProperty("user.name"))
         .contains(
-            Line.join(new PlanRenderer(report, Layout.PLAIN, SamplePlans.NOW).unshortened())
+            Line.join(new PlanRenderer(report, Layout.PLAIN, SamplePlans.NOW).renderUnshortened())
                 .replace("./vault", "vault"));
   }
 

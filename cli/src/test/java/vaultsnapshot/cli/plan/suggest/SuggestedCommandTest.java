@@ -83,7 +83,7 @@ final class SuggestedCommandTest {
   void repeatedUndoKeepsItsTimesAndExclusions() {
     Suggestions suggestions = after(undo(excluded("kv/later")));
 
-    assertThat(suggestions.undoWithOldCredentials(paths("auth/u/ann")))
+    assertThat(suggestions.oldCredentialsUndoCommand(paths("auth/u/ann")))
         .hasValue(
             "\n  vs undo %s %s --exclude kv/later --old-credentials auth/u/ann".formatted(T1, T2));
     assertThat(suggestions.addOptionAdvice(Flag.EXACT))

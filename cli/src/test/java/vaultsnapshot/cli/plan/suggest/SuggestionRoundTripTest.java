@@ -24,7 +24,7 @@ import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
 import vaultsnapshot.cli.recover.RecoverCommand;
-import vaultsnapshot.cli.selection.RelativeTime;
+import vaultsnapshot.cli.selection.RelativeTimeConverter;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.cli.undo.UndoCommand;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -180,7 +180,7 @@ final class SuggestionRoundTripTest {
             .toArray(Flag[]::new);
     FullPath item = item();
     return switch (random.nextInt(7)) {
-      case 0 -> command.withFlags(flags);
+      case 0 -> command.withAddedFlags(flags);
       case 1 -> command.excluding(paths(1));
       case 2 -> command.recoverSnapshotPaths(paths(1), flags);
       case 3 -> command.recoverItems(paths(1), flags);
@@ -226,7 +226,7 @@ final class SuggestionRoundTripTest {
     boolean isUndo = words.get(1).equals("undo");
     Object command = isUndo ? new UndoCommand(context) : new RecoverCommand(context);
     ParseResult parsed =
-        new CommandLine(command, RelativeTime.factory(context.clock()))
+        new CommandLine(command, RelativeTimeConverter.factory(context.clock()))
             .parseArgs(words.subList(2, words.size()).toArray(String[]::new));
     return command instanceof UndoCommand undo
         ? SuggestedUndo.of(

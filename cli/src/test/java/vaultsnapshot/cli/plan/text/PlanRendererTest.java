@@ -60,7 +60,7 @@ final class PlanRendererTest {
   }
 
   private static List<Line> screen(PlanReport report) {
-    return new PlanRenderer(report, TERMINAL, SamplePlans.NOW).folded("type d");
+    return new PlanRenderer(report, TERMINAL, SamplePlans.NOW).renderFolded("type d");
   }
 
   private static RunResult resultOf(Plan plan, List<Skip> remaining) {
@@ -87,7 +87,7 @@ final class PlanRendererTest {
   void unusualChangesStandOutInASmallWindow() throws IOException {
     Layout window = new Layout(100, new Layout.Window(35, 100));
     List<Line> lines =
-        new PlanRenderer(SamplePlans.badApply(), window, SamplePlans.NOW).folded("type d");
+        new PlanRenderer(SamplePlans.badApply(), window, SamplePlans.NOW).renderFolded("type d");
 
     assertThat(Line.height(lines, window)).isLessThanOrEqualTo(33);
     assertThat(Line.join(lines))
@@ -101,16 +101,16 @@ final class PlanRendererTest {
   void pageCountsWrappedLines(int width) {
     List<Line> lines = Collections.nCopies(50, new Line("x".repeat(101), Layout.Colour.NONE));
 
-    assertThat(Line.page(lines, "More?", new Layout(width, new Layout.Window(35, 100))))
+    assertThat(Line.firstPage(lines, "More?", new Layout(width, new Layout.Window(35, 100))))
         .hasSize(17);
   }
 
   @Test
   void jsonHasThePlanAndTheResult() throws IOException {
     PlanJson json = new PlanJson(incident(0));
-    JsonObject document = json.plan();
+    JsonObject document = json.planDocument();
     document.add(
-        "result", json.result(resultOf(json.report().plan(), json.report().plan().failures())));
+        "result", json.resultJson(resultOf(json.report().plan(), json.report().plan().failures())));
     assertGolden("undo.json", PlanJson.format(document));
   }
 
@@ -121,7 +121,7 @@ final class PlanRendererTest {
         new Skip(new FullPath("secret/a"), Skip.Category.KEPT, IntendedOmission.DIFFERS.note());
     RunResult result = resultOf(report.plan(), List.of(kept));
 
-    assertThat(Line.join(new ResultRenderer(report, result, Layout.PLAIN, true).summary()))
+    assertThat(Line.join(new ResultRenderer(report, result, Layout.PLAIN, true).summaryLines()))
         .containsSubsequence("Skipped 1 item", "add --overwrite", "Recovered ");
   }
 
@@ -130,15 +130,16 @@ final class PlanRendererTest {
     List<Note> token = List.of(PlanNotice.TOKENS_REVOKED.note(1));
     Plan plan = SamplePlans.policy().plan();
 
-    assertThat(Line.join(renderer(plan.withNotices(token)).unshortened())).doesNotContain("token");
-    assertThat(Line.join(renderer(plan.withNotices(token)).withAllDetails()))
+    assertThat(Line.join(renderer(plan.withNotices(token)).renderUnshortened()))
+        .doesNotContain("token");
+    assertThat(Line.join(renderer(plan.withNotices(token)).renderAllDetails()))
         .contains("1 unexpired token");
-    assertThat(Line.join(renderer(plan().withNotices(token)).unshortened()))
+    assertThat(Line.join(renderer(plan().withNotices(token)).renderUnshortened()))
         .contains("1 unexpired token");
     assertThat(
             Line.join(
                 renderer(plan.withNotices(List.of(PlanNotice.TOKENS_REVOKED.note(2))))
-                    .unshortened()))
+                    .renderUnshortened()))
         .contains("2 unexpired tokens");
   }
 
@@ -155,11 +156,11 @@ final class PlanRendererTest {
             .toList();
     PlanRenderer renderer = renderer(Plan.of(List.of(), conflicts, List.of(), 0));
 
-    assertThat(Line.join(renderer.unshortened()))
+    assertThat(Line.join(renderer.renderUnshortened()))
         .containsOnlyOnce("edited again")
         .contains("--path secret/0 --path secret/1", "--exclude secret/" + (size - 1));
-    assertThat(Line.join(renderer.folded("type d"))).containsOnlyOnce("edited again");
-    assertThat(Line.height(renderer.folded("type d"), TERMINAL)).isLessThanOrEqualTo(38);
+    assertThat(Line.join(renderer.renderFolded("type d"))).containsOnlyOnce("edited again");
+    assertThat(Line.height(renderer.renderFolded("type d"), TERMINAL)).isLessThanOrEqualTo(38);
   }
 
   private static PlanRenderer renderer(Plan plan) {
@@ -175,7 +176,8 @@ final class PlanRendererTest {
         ResultRenderer result =
             new ResultRenderer(
                 report, resultOf(report.plan(), remaining), layout, layout.isPlain());
-        screens.add((Line.join(result.summary()) + "\n" + Line.join(result.failures())).strip());
+        screens.add(
+            (Line.join(result.summaryLines()) + "\n" + Line.join(result.failureLines())).strip());
       }
     }
     assertGolden("results.txt", String.join("\n=====\n", screens));
@@ -264,7 +266,9 @@ final class PlanRendererTest {
     Layout window = new Layout(80, new Layout.Window(24, 80));
     PlanRenderer renderer = new PlanRenderer(incident(1), window, SamplePlans.NOW);
 
-    assertThat(renderer.folded("type d")).hasSizeGreaterThan(24).isEqualTo(renderer.unshortened());
+    assertThat(renderer.renderFolded("type d"))
+        .hasSizeGreaterThan(24)
+        .isEqualTo(renderer.renderUnshortened());
   }
 
   @Test
@@ -363,7 +367,7 @@ final class PlanRendererTest {
   void diffKeepsThePathOfAChangedRule() {
     String policy = "path \"a\" {\n}\npath \"b\" {\n#1\n#2\n#3\n#4\n  capabilities = [\"read\"]\n}";
 
-    assertThat(PolicyDiff.lines(policy, policy.replace("read", "sudo")))
+    assertThat(PolicyDiff.diffLines(policy, policy.replace("read", "sudo")))
         .containsExactly(
             "  ...",
             "  path \"b\" {",

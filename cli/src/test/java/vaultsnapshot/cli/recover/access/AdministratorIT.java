@@ -88,7 +88,7 @@ final class AdministratorIT {
   }
 
   private static String rule(String path, String capabilities) {
-    return RequiredCapabilities.policy(Map.of(path, Set.of(capabilities.split(" "))));
+    return RequiredCapabilities.formatPolicy(Map.of(path, Set.of(capabilities.split(" "))));
   }
 
   private static void put(String path, String text) {
@@ -412,7 +412,7 @@ final class AdministratorIT {
 
     assertThat(vault.undo(cli, snapshot).assertExitCode(3).output())
         .contains("has changed since the plan", "was not changed")
-        .doesNotContain(PauseProgress.text(RestoreStage.PAUSING));
+        .doesNotContain(PauseProgress.stageMessage(RestoreStage.PAUSING));
   }
 
   @ParameterizedTest

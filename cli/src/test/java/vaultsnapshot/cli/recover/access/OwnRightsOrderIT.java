@@ -36,7 +36,7 @@ import vaultsnapshot.support.operator.OperatedCluster;
 @ValueSource(strings = {"undo", "recover"})
 final class OwnRightsOrderIT {
   private static final String WIDE =
-      RequiredCapabilities.policy(
+      RequiredCapabilities.formatPolicy(
           Map.of("*", Set.of("create", "read", "update", "delete", "list", "sudo")));
 
   @AutoClose private static OperatedCluster vault;
@@ -209,7 +209,7 @@ final class OwnRightsOrderIT {
   }
 
   private static String rule(String path, String capability) {
-    return RequiredCapabilities.policy(Map.of(path, Set.of(capability)));
+    return RequiredCapabilities.formatPolicy(Map.of(path, Set.of(capability)));
   }
 
   /**

@@ -57,12 +57,12 @@ final class PermissionsIT {
   }
 
   private static TestCommandLine with(RequiredCapabilities task, String... mounts) {
-    return with(RequiredCapabilities.policy(task.rules(List.of(mounts))));
+    return with(RequiredCapabilities.formatPolicy(task.rules(List.of(mounts))));
   }
 
   private static void assertNothingIsMissing(Result result) {
     // The autopilot of a test's Vault is idle. AutopilotTickIT checks that permission.
-    assertThat(result.assertExitCode(0).output().replace(StageTexts.NO_DEADLOCK_GUARD, ""))
+    assertThat(result.assertExitCode(0).output().replace(StageTexts.NO_DEADLOCK_GUARD_WARNING, ""))
         .doesNotContainIgnoringCase(
             "your token can't", "token lacks", "permission denied", "Couldn't", "403 ");
     vault.logIn("auth/userpass/login/ann", "{'password':'right'}");
@@ -157,7 +157,8 @@ final class PermissionsIT {
 
     JsonPlan result =
         JsonPlan.of(
-            vault.recover(with(RequiredCapabilities.policy(rules)), snapshot, role, "--json"), 0);
+            vault.recover(with(RequiredCapabilities.formatPolicy(rules)), snapshot, role, "--json"),
+            0);
 
     assertThat(result.flagged("pause")).isEmpty();
     assertThat(vault.has(role)).isTrue();

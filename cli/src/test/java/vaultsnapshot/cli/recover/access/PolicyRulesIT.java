@@ -39,7 +39,7 @@ final class PolicyRulesIT {
   private static final String USERS = "auth/userpass/users/";
   private static final String GROUPS = "identity/group/name/";
   private static final String MANUAL =
-      RequiredCapabilities.policy(RequiredCapabilities.UNDO.rules(List.of()));
+      RequiredCapabilities.formatPolicy(RequiredCapabilities.UNDO.rules(List.of()));
 
   @AutoClose private static OperatedCluster vault;
 
@@ -318,6 +318,6 @@ final class PolicyRulesIT {
   }
 
   private static String rule(String path, String... capabilities) {
-    return RequiredCapabilities.policy(Map.of(path, Set.of(capabilities)));
+    return RequiredCapabilities.formatPolicy(Map.of(path, Set.of(capabilities)));
   }
 }

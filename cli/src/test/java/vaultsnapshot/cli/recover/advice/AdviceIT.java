@@ -217,8 +217,8 @@ final class AdviceIT {
   @Test
   void disabledMountInANamespaceNeedsNoRightsOnTheWholeNamespace() {
     Map<String, Set<String>> rules =
-        new HashMap<>(RequiredCapabilities.PAUSE.rulesIn("team/", List.of("gone/")));
-    vault.putPolicy("operator", RequiredCapabilities.policy(rules));
+        new HashMap<>(RequiredCapabilities.PAUSE.rulesInNamespace("team/", List.of("gone/")));
+    vault.putPolicy("operator", RequiredCapabilities.formatPolicy(rules));
     Map<String, String> variables = new HashMap<>(cluster.variables());
     variables.put("VAULT_TOKEN", vault.logInWithPolicy("operator"));
     TestCommandLine cli = new TestCommandLine(variables);

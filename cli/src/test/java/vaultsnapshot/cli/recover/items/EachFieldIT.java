@@ -69,7 +69,8 @@ final class EachFieldIT {
             InstantSource.system());
     client = ClusterLogin.connect(context);
     roles =
-        new RoleTrials(vault.admin(), DataApi.of(client, ClusterLogin.token(context), ""), softly);
+        new RoleTrials(
+            vault.admin(), DataApi.of(client, ClusterLogin.requireToken(context), ""), softly);
   }
 
   @Test

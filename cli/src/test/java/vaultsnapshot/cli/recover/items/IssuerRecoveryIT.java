@@ -50,7 +50,10 @@ final class IssuerRecoveryIT {
     String plan = vault.file("plan.json").toString();
     vault.undo(before, "--out", plan).assertExitCode(0);
     vault
-        .undoUntil(text -> text.contains(PauseProgress.text(RestoreStage.APPLYING)), "--plan", plan)
+        .undoUntil(
+            text -> text.contains(PauseProgress.stageMessage(RestoreStage.APPLYING)),
+            "--plan",
+            plan)
         .assertExitCode(3);
 
     vault.undo("--plan", plan).assertExitCode(0);

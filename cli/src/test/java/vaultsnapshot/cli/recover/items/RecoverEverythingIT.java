@@ -68,7 +68,7 @@ final class RecoverEverythingIT {
       assertThat(result.err().lines())
           .map(String::strip)
           // The autopilot of a test's Vault is idle.
-          .filteredOn(line -> !line.isEmpty() && !line.equals(StageTexts.NO_DEADLOCK_GUARD))
+          .filteredOn(line -> !line.isEmpty() && !line.equals(StageTexts.NO_DEADLOCK_GUARD_WARNING))
           .allMatch(line ->
               line.matches(
                   "Reading .*|Writing: .*|Needs manual repair \\(1\\)|! database/"

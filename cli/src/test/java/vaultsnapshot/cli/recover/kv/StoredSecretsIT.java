@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
-import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 import vaultsnapshot.recovery.snapshot.kv.ListedSecret;
 import vaultsnapshot.recovery.snapshot.seal.KeyLine;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
@@ -73,8 +73,8 @@ final class StoredSecretsIT {
     for (String key : vault.keys()) {
       keys.addAll(KeyLine.keysIn(key.getBytes(StandardCharsets.US_ASCII)));
     }
-    try (OpenSnapshot opened = sealed.unseal(SealKeyUnwrapper.of(ShamirShares.combine(keys)))) {
-      KvSecrets secrets = new KvSecrets(opened.namespace(""));
+    try (OpenSnapshot opened = sealed.unseal(SealKeyUnwrapper.forKey(ShamirShares.combine(keys)))) {
+      KvSecretReader secrets = new KvSecretReader(opened.namespace(""));
       Map<String, ListedSecret> found = new HashMap<>();
       secrets.list("", secret -> found.put(secret.path(), secret));
       // The other tests write to other mounts of the same server.
@@ -122,7 +122,7 @@ final class StoredSecretsIT {
   }
 
   private static int compareUnversioned(
-      KvSecrets secrets, Map<String, ListedSecret> found, String path)
+      KvSecretReader secrets, Map<String, ListedSecret> found, String path)
       throws IOException, InterruptedException {
     BaoAnswer live = call("GET", path, new JsonObject());
     assertThat(found.remove(path) != null).as(path).isEqualTo(live.isSuccess());
@@ -133,7 +133,7 @@ final class StoredSecretsIT {
   }
 
   private static int compareVersions(
-      KvSecrets secrets, Map<String, ListedSecret> found, String mount, String name)
+      KvSecretReader secrets, Map<String, ListedSecret> found, String mount, String name)
       throws IOException, InterruptedException {
     String path = mount + "/" + name;
     BaoAnswer live = call("GET", mount + "/metadata/" + name, new JsonObject());

@@ -89,11 +89,11 @@ final class BusyPauseIT {
       String printed = vault.recover(cli, snapshot, ROLE).assertExitCode(0).output();
 
       // The autopilot of this Vault is idle.
-      assertThat(printed.replace(StageTexts.NO_DEADLOCK_GUARD, ""))
+      assertThat(printed.replace(StageTexts.NO_DEADLOCK_GUARD_WARNING, ""))
           .containsPattern(
               "can't be renewed during the downtime: \\d+\n  \\d+ issued by auth/token/create\n")
           .contains("Recovered " + ROLE + ".")
-          .doesNotContain("Warning", PauseProgress.text(RestoreStage.REPEATING));
+          .doesNotContain("Warning", PauseProgress.stageMessage(RestoreStage.REPEATING));
       assertThat(vault.has(ROLE)).isTrue();
       vault.write("secret/app", "{'password':'new','ttl':'2s'}");
       agent.awaitRendered("new");
@@ -132,7 +132,7 @@ final class BusyPauseIT {
                 .output())
         .contains(
             "Tokens or leases expire constantly", "'read'", "sys/metrics", "--allow-lost-writes")
-        .doesNotContain(PauseProgress.text(RestoreStage.PAUSING));
+        .doesNotContain(PauseProgress.stageMessage(RestoreStage.PAUSING));
   }
 
   @Test

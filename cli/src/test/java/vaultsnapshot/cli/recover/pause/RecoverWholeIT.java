@@ -127,7 +127,7 @@ final class RecoverWholeIT {
     assertThat(cli.out())
         .containsSubsequence(
             "+ auth/userpass/",
-            PauseProgress.text(RestoreStage.REPEATING),
+            PauseProgress.stageMessage(RestoreStage.REPEATING),
             "Recovered auth/userpass/.");
     assertThat(annCanLogIn()).isTrue();
     assertThat(api.list("busy")).contains("late");
@@ -372,7 +372,7 @@ final class RecoverWholeIT {
     JsonPlan plan = JsonPlan.parse(cli.out());
     assertThat(plan.changes()).containsOnlyKeys("busy/lost", "auth/userpass/");
     assertThat(plan.notes("auth/userpass/")).contains(SideEffect.WHOLE_MOUNT.note("userpass"));
-    assertThat(cli.err()).contains(CommandContext.DRY_RUN);
+    assertThat(cli.err()).contains(CommandContext.DRY_RUN_MESSAGE);
 
     assertThat(api.statusOf("busy/lost")).hasValue(404);
     assertThat(annCanLogIn()).isFalse();
@@ -445,7 +445,7 @@ final class RecoverWholeIT {
     assertThat(plan.flagged("pause")).containsExactly("auth/userpass/");
     assertThat(cli.err())
         .contains("--confirm")
-        .doesNotContain(PauseProgress.text(RestoreStage.PAUSING));
+        .doesNotContain(PauseProgress.stageMessage(RestoreStage.PAUSING));
   }
 
   @Test

@@ -36,7 +36,7 @@ final class SimulatedOperator {
   static final List<String> OWN_PATHS = List.of(ADMIN_POLICY, OPS_POLICY, GROUP, OTHER_GROUP);
 
   private static final String ALL_RIGHTS =
-      RequiredCapabilities.policy(
+      RequiredCapabilities.formatPolicy(
           Map.of("*", Set.of("create", "read", "update", "delete", "list", "sudo")));
 
   private enum Incident {
@@ -148,7 +148,8 @@ final class SimulatedOperator {
           put(
               ADMIN_POLICY,
               Stream.of("secret/*", "plain/*", "pki/*", "transit/*", "sys/policies/acl/p1")
-                  .map(path -> RequiredCapabilities.policy(Map.of(path, Set.of("read", "list"))))
+                  .map(path ->
+                      RequiredCapabilities.formatPolicy(Map.of(path, Set.of("read", "list"))))
                   .collect(Collectors.joining("", ALL_RIGHTS, "")));
       case POLICY_SWAPPED, POLICY_ADDED -> {
         put(OPS_POLICY, ALL_RIGHTS);

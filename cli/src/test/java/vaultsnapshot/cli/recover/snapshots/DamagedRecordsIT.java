@@ -33,7 +33,7 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvPathCipher;
-import vaultsnapshot.recovery.snapshot.kv.KvVersions;
+import vaultsnapshot.recovery.snapshot.kv.KvVersionReader;
 import vaultsnapshot.recovery.snapshot.origin.Provenance;
 import vaultsnapshot.support.commands.CommandRunner;
 import vaultsnapshot.support.commands.JsonPlan;
@@ -120,13 +120,13 @@ final class DamagedRecordsIT {
     KvMount kv = KvMount.of(root.mountOf("secret/").orElseThrow(), root).orElseThrow();
     String saltKey = kv.dataStoragePrefix() + "salt";
     String salt =
-        new String(snapshot.readAll(Set.of(saltKey)).get(saltKey), StandardCharsets.UTF_8);
+        new String(snapshot.readRecords(Set.of(saltKey)).get(saltKey), StandardCharsets.UTF_8);
     List<String> keys =
         new ArrayList<>(
             List.of(
                 KvPathCipher.of(root, kv).orElseThrow().metadataKey("app/metadata"),
-                KvVersions.key(kv, salt, "app/version", 1),
-                KvVersions.key(kv, salt, "app/history", 1)));
+                KvVersionReader.dataStorageKey(kv, salt, "app/version", 1),
+                KvVersionReader.dataStorageKey(kv, salt, "app/history", 1)));
     snapshot.scan(
         List.of("auth/", "logical/", "sys/policy/", "sys/token/id/"),
         (key, content) -> {
@@ -218,11 +218,11 @@ final class DamagedRecordsIT {
     try (OpenSnapshot source = open(healthy);
         OpenSnapshot target = open(withBadLeases)) {
       DecryptedSnapshots decrypted =
-          DecryptedSnapshots.both(source, target, Provenance.of(source, target));
+          DecryptedSnapshots.ofBoth(source, target, Provenance.of(source, target));
       OpenSnapshot kept =
           DamagedRecordsInRestore.find(decrypted, false)
               .withoutDamagedRecords(decrypted)
-              .current()
+              .targetSnapshot()
               .orElseThrow();
 
       assertThat(RootTokens.findAll(kept)).hasSize(RootTokens.findAll(target).size() - 2);
@@ -407,11 +407,11 @@ final class DamagedRecordsIT {
 
       DamagedRecordsInRestore damage =
           DamagedRecordsInRestore.find(
-              DecryptedSnapshots.both(source, target, Provenance.of(source, target)), false);
+              DecryptedSnapshots.ofBoth(source, target, Provenance.of(source, target)), false);
 
       damage.requireSafe(_ -> true);
       assertThat(damage.snapshotRecordCheck()).isEmpty();
-      assertThat(damage.whySkipped()).isPresent();
+      assertThat(damage.skipReason()).isPresent();
     }
   }
 

@@ -165,7 +165,8 @@ final class OtherServerVersionIT {
   private static CraftedSnapshot fresh() throws IOException {
     byte[] key = OpenableSnapshots.combine(vault.keys().toArray(String[]::new));
     byte[] archive = Files.readAllBytes(Path.of(vault.snapshot()));
-    return new CraftedSnapshot(OpenableSnapshots.sealed(archive).unseal(SealKeyUnwrapper.of(key)));
+    return new CraftedSnapshot(
+        OpenableSnapshots.sealed(archive).unseal(SealKeyUnwrapper.forKey(key)));
   }
 
   private static String file(byte[] archive) throws IOException {

@@ -62,7 +62,7 @@ final class ExpiredSecretsIT {
   private static OpenSnapshot open(LocalCluster cluster, Path file) throws IOException {
     byte[] key = OpenableSnapshots.combine(cluster.keys().unsealKeys().toArray(String[]::new));
     byte[] archive = Files.readAllBytes(cluster.admin().snapshot(file));
-    return OpenableSnapshots.sealed(archive).unseal(SealKeyUnwrapper.of(key));
+    return OpenableSnapshots.sealed(archive).unseal(SealKeyUnwrapper.forKey(key));
   }
 
   @ParameterizedTest
@@ -73,9 +73,9 @@ final class ExpiredSecretsIT {
         ComparedSnapshot after = new ComparedSnapshot(second)) {
       ExpiredSecrets expired = new ExpiredSecrets(before, after, new Scope("", path));
 
-      expired.findDue(before.takenAt.plus(Duration.ofDays(1)));
+      expired.collectExpiringBy(before.takenAt.plus(Duration.ofDays(1)));
 
-      assertThat(expired.confirmDue())
+      assertThat(expired.findExpiredUnchanged())
           .map(item -> item.change().path())
           .containsExactlyInAnyOrder(expected.split(" "));
     }

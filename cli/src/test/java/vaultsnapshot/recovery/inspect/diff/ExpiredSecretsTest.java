@@ -145,8 +145,8 @@ final class ExpiredSecretsTest {
     try (ComparedSnapshot before = new ComparedSnapshot(snapshot);
         ComparedSnapshot after = new ComparedSnapshot(snapshot)) {
       ExpiredSecrets expired = new ExpiredSecrets(before, after, new Scope("", "secret/"));
-      expired.findDue(until);
-      return expired.confirmDue().stream()
+      expired.collectExpiringBy(until);
+      return expired.findExpiredUnchanged().stream()
           .map(item -> item.change().path().substring("secret/".length()))
           .toList();
     }
@@ -178,8 +178,8 @@ final class ExpiredSecretsTest {
 
   private static ProtobufMessage number(int field, long value) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ProtobufMessage.writeNumber(out, field << 3);
-    ProtobufMessage.writeNumber(out, value);
+    ProtobufMessage.writeVarint(out, field << 3);
+    ProtobufMessage.writeVarint(out, value);
     return ProtobufMessage.parse(out.toByteArray());
   }
 }

@@ -113,18 +113,22 @@ final class FastComparisonTest {
       OpenSnapshot plainFrom, OpenSnapshot plainTo, OpenSnapshot from, OpenSnapshot to)
       throws Exception {
     assertThat(RecordCheck.of(from)).isEqualTo(RecordCheck.of(plainFrom));
-    KnownDamage inFrom = new KnownDamage(RecordCheck.of(plainFrom).damaged(), false);
-    KnownDamage inTo = new KnownDamage(RecordCheck.of(plainTo).damaged(), false);
-    OpenSnapshot checked = inFrom.hideIn(from);
+    KnownDamage inFrom = new KnownDamage(RecordCheck.of(plainFrom).damagedRecords(), false);
+    KnownDamage inTo = new KnownDamage(RecordCheck.of(plainTo).damagedRecords(), false);
+    OpenSnapshot checked = inFrom.viewWithoutDamage(from);
 
     assertThat(KnownDamage.findInSnapshot(from)).isEqualTo(inFrom);
     assertThat(KnownDamage.findInSnapshot(to, checked)).isEqualTo(inTo);
     assertThat(KnownDamage.findInCluster(to, checked))
         .isEqualTo(new KnownDamage(inTo.records(), true));
-    assertThat(SnapshotDiff.withExpiries(checked, inTo.hideIn(to), Scope.EVERYTHING))
+    assertThat(
+            SnapshotDiff.betweenIncludingExpiries(
+                checked, inTo.viewWithoutDamage(to), Scope.EVERYTHING))
         .isEqualTo(
-            SnapshotDiff.withExpiries(
-                inFrom.hideIn(plainFrom), inTo.hideIn(plainTo), Scope.EVERYTHING));
+            SnapshotDiff.betweenIncludingExpiries(
+                inFrom.viewWithoutDamage(plainFrom),
+                inTo.viewWithoutDamage(plainTo),
+                Scope.EVERYTHING));
   }
 
   private static void assertSkipsMostRecords(
@@ -185,8 +189,8 @@ final class FastComparisonTest {
     byte[] rootKey =
         Keyring.parseKeyAndErase(ROOT_KEY_COPY, snapshot.coreContent(ROOT_KEY_COPY).orElseThrow());
     CraftedSnapshot records = new CraftedSnapshot(snapshot);
-    byte[] stored = records.stored(Keyring.ENTRY);
-    byte[] name = Keyring.ENTRY.getBytes(UTF_8);
+    byte[] stored = records.stored(Keyring.ENTRY_KEY);
+    byte[] name = Keyring.ENTRY_KEY.getBytes(UTF_8);
     int headerBytes = 5;
     byte[] json = AesGcm.decrypt(rootKey, stored, headerBytes, name).orElseThrow();
     JsonObject keyring = Json.parseObject(new String(json, UTF_8)).orElseThrow();
@@ -198,7 +202,7 @@ final class FastComparisonTest {
     ByteArrayOutputStream entry = new ByteArrayOutputStream();
     entry.write(stored, 0, headerBytes);
     entry.writeBytes(AesGcm.encrypt(rootKey, keyring.toString().getBytes(UTF_8), name));
-    return new CraftedSnapshot(records.withPlain(Keyring.ENTRY, entry.toByteArray()).open())
+    return new CraftedSnapshot(records.withPlain(Keyring.ENTRY_KEY, entry.toByteArray()).open())
         .with(ROOT_KEY_COPY, snapshot.coreJson(ROOT_KEY_COPY).orElseThrow());
   }
 }

@@ -29,8 +29,8 @@ final class SnapshotDiffTest {
             "CHANGED ssh/roles/user [default_extensions]",
             "ADDED sys/policies/acl/added []",
             "CHANGED transit/keys/k [keys, latest_version]");
-    assertThat(diff.newTokens()).isEqualTo(1);
-    assertThat(diff.newSecretIds()).isEqualTo(1);
+    assertThat(diff.newTokenCount()).isEqualTo(1);
+    assertThat(diff.newSecretIdCount()).isEqualTo(1);
   }
 
   @Test

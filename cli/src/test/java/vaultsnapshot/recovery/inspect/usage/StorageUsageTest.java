@@ -40,7 +40,7 @@ final class StorageUsageTest {
     KvSnapshot.write(out, 10_000);
     try (OpenSnapshot opened =
         OpenableSnapshots.sealed(out.toByteArray())
-            .unseal(SealKeyUnwrapper.of(OpenableSnapshots.shamirKey()))) {
+            .unseal(SealKeyUnwrapper.forKey(OpenableSnapshots.shamirKey()))) {
       assertThat(StorageUsage.of(opened, scratch).kvPaths())
           .filteredOn(folder -> folder.name().startsWith("secret/team-"))
           .hasSize(100)

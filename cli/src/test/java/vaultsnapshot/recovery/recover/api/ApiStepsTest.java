@@ -77,7 +77,7 @@ final class ApiStepsTest {
     RecoveryPlan plan = plan("kv/", true);
 
     assertThat(paths(plan, Action.REPLACE)).hasSize(300);
-    assertThat(run(plan).written()).hasSize(300);
+    assertThat(run(plan).writtenPaths()).hasSize(300);
     assertThat(progress).contains(300);
   }
 
@@ -116,7 +116,7 @@ final class ApiStepsTest {
     assertThat(paths(plan, Action.REFUSE)).containsExactly("kv/unreadable");
 
     assertThat(live).containsOnlyKeys("kv/fine");
-    assertThat(result.written()).hasSize(1);
+    assertThat(result.writtenPaths()).hasSize(1);
     assertThat(failures(result))
         .isEqualTo(
             Map.of(
@@ -148,7 +148,7 @@ final class ApiStepsTest {
 
     RunResult result = run(plan);
 
-    assertThat(result.written()).isEmpty();
+    assertThat(result.writtenPaths()).isEmpty();
     assertThat(failures(result)).hasSize(1_001).containsKey("kv/hanging");
     assertThat(progress).hasSizeLessThan(100);
   }
@@ -184,7 +184,10 @@ final class ApiStepsTest {
         .filter(draft::writes)
         .forEach(key ->
             changes.put(
-                key, draft.differenceOf(key).asChange(new FullPath(key), Optional.empty(), false)));
+                key,
+                draft
+                    .differenceOf(key)
+                    .toPlannedChange(new FullPath(key), Optional.empty(), false)));
     ApiSteps steps = new ApiSteps();
     steps.add(
         new ApiSteps.ItemGroup(

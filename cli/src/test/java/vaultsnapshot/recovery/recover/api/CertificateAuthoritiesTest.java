@@ -131,7 +131,7 @@ final class CertificateAuthoritiesTest {
   void revocationIsComparedInBothDirections() throws Exception {
     issuer("a", "revoked", true);
     live("issuer_name", "a", "certificate", "certificate a");
-    assertThat(compare("issuer/a").fields())
+    assertThat(compare("issuer/a").fieldDiffs())
         .containsExactly(new FieldDiff.Value("revoked", "false", "true"));
 
     issuer("a");

@@ -17,7 +17,7 @@ final class MissingEngineTest {
             new LiveMount(null, "keys/", description, false),
             new Mount("core/local-mounts", description),
             "keys/");
-    assertThat(engine.command())
+    assertThat(engine.equivalentCommand())
         .isEqualTo("vault secrets enable -path=keys -local -seal-wrap transit");
   }
 }

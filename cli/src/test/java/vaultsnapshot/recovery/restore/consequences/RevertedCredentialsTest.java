@@ -75,7 +75,7 @@ final class RevertedCredentialsTest {
   private static ExternallyUsedSecrets key(Map<Long, String> versions, long trimmedBelow) {
     ParsedStorageKey parsedKey =
         new ParsedStorageKey(
-            ItemTable.find("transit", "policy/k"), "", "transit/", "logical/1/", "policy/k");
+            ItemTable.findRow("transit", "policy/k"), "", "transit/", "logical/1/", "policy/k");
     return new ExternallyUsedSecrets(
         Map.of(KEY, new StoredKey(KEY, parsedKey, new TreeMap<>(versions), trimmedBelow)),
         Map.of(),

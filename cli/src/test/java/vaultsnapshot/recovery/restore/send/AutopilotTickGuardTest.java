@@ -39,8 +39,8 @@ final class AutopilotTickGuardTest {
 
     for (int i = 0; i < 1_000; i++) {
       cluster.skip(Duration.ofMillis(random.nextInt(60_000)));
-      guard.await();
-      cluster.skip(network.roundTrips(random.nextInt(6)));
+      guard.awaitSafeMoment();
+      cluster.skip(network.timeForRoundTrips(random.nextInt(6)));
       assertThat(millisFromTickToStop(start)).isBetween(100L, 1_500L);
     }
   }
@@ -55,12 +55,13 @@ final class AutopilotTickGuardTest {
 
     for (int i = 0; i < 1_000; i++) {
       cluster.skip(Duration.ofMillis(random.nextInt(60_000)));
-      assertThat(millisOf(guard::await)).isLessThanOrEqualTo(700);
+      assertThat(millisOf(guard::awaitSafeMoment)).isLessThanOrEqualTo(700);
       assertThat(millisFromTickToStop(tick)).isBetween(100L, 1_500L);
 
       cluster.skip(Duration.ofMillis(random.nextInt(60_000)));
       Duration limit = Duration.ofMillis(random.nextInt(700));
-      assertThat(millisOf(() -> guard.awaitWithin(limit))).isLessThanOrEqualTo(limit.toMillis());
+      assertThat(millisOf(() -> guard.awaitSafeMomentIfWithin(limit)))
+          .isLessThanOrEqualTo(limit.toMillis());
       if (limit.toMillis() >= 450) {
         assertThat(millisFromTickToStop(tick)).isBetween(50L, 1_700L);
       }
@@ -74,7 +75,7 @@ final class AutopilotTickGuardTest {
     cluster.becomeVault(start, Duration.ofSeconds(periodSeconds));
     cluster.refuseAutopilotState(status);
 
-    assertThat(millisOf(observe()::await)).isZero();
+    assertThat(millisOf(observe()::awaitSafeMoment)).isZero();
     assertThat(warnings).hasValue(1);
   }
 
@@ -93,7 +94,7 @@ final class AutopilotTickGuardTest {
 
   @Test
   void openBaoNeedsNoGuard() throws Exception {
-    assertThat(millisOf(() -> observe().await())).isZero();
+    assertThat(millisOf(() -> observe().awaitSafeMoment())).isZero();
     assertThat(warnings).hasValue(0);
   }
 

@@ -228,7 +228,7 @@ final class RestoreTest {
     });
     apply();
 
-    restore.unseal(List.of(new byte[32]));
+    restore.unsealIfSelfSealed(List.of(new byte[32]));
 
     assertThat(restore.effect()).isEqualTo(RestoreEffect.APPLIED);
     assertThat(restore.nodesToRestart()).containsExactly(cluster.address(2));
@@ -251,7 +251,7 @@ final class RestoreTest {
     });
     apply();
 
-    restore.unseal(List.of(new byte[32]));
+    restore.unsealIfSelfSealed(List.of(new byte[32]));
 
     assertThat(restore.effect()).isEqualTo(RestoreEffect.APPLIED);
     assertThat(restore.nodesToRestart()).containsExactly(cluster.address(1));
@@ -267,7 +267,7 @@ final class RestoreTest {
     });
     apply();
 
-    restore.unseal(List.of(new byte[32]));
+    restore.unsealIfSelfSealed(List.of(new byte[32]));
 
     assertThat(restore.nodesToRestart()).isEmpty();
   }

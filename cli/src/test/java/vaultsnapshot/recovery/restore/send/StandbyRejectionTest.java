@@ -12,8 +12,8 @@ final class StandbyRejectionTest {
 
   @Test
   void onlyAnEarlyCutOffIsWorthAnotherUpload() {
-    assertThat(StandbyRejection.explains(cutOff, Duration.ofSeconds(2))).isTrue();
-    assertThat(StandbyRejection.explains(cutOff, Duration.ofSeconds(30))).isFalse();
-    assertThat(StandbyRejection.explains(refused, Duration.ofSeconds(2))).isFalse();
+    assertThat(StandbyRejection.mayHaveCaused(cutOff, Duration.ofSeconds(2))).isTrue();
+    assertThat(StandbyRejection.mayHaveCaused(cutOff, Duration.ofSeconds(30))).isFalse();
+    assertThat(StandbyRejection.mayHaveCaused(refused, Duration.ofSeconds(2))).isFalse();
   }
 }

@@ -28,7 +28,7 @@ final class RecordCheckTest {
   private static final String LEASE = "sys/expire/id/database/creds/app/1";
 
   private static List<DamagedRecord> damaged(CraftedSnapshot snapshot) throws IOException {
-    return RecordCheck.of(snapshot.open()).damaged();
+    return RecordCheck.of(snapshot.open()).damagedRecords();
   }
 
   @ParameterizedTest
@@ -94,7 +94,8 @@ final class RecordCheckTest {
     KnownDamage first = KnownDamage.findInSnapshot(damaged);
 
     assertThat(first.records()).hasSize(2);
-    assertThat(KnownDamage.findInSnapshot(damaged, first.hideIn(damaged))).isEqualTo(first);
+    assertThat(KnownDamage.findInSnapshot(damaged, first.viewWithoutDamage(damaged)))
+        .isEqualTo(first);
   }
 
   @Test
@@ -150,8 +151,8 @@ final class RecordCheckTest {
               .ints(1 + random.nextInt(60), ' ', 256)
               .mapToObj(Character::toString)
               .collect(Collectors.joining());
-      assertThat(cipher.nameOf(cipher.metadataKey(name))).contains(name);
-      assertThat(cipher.nameOf(mount.listingStoragePrefix() + name)).isEmpty();
+      assertThat(cipher.decryptName(cipher.metadataKey(name))).contains(name);
+      assertThat(cipher.decryptName(mount.listingStoragePrefix() + name)).isEmpty();
     }
   }
 }

@@ -77,7 +77,7 @@ final class DataFilterTest {
 
   @Test
   void pinnedVersionOverrulesThatOfTheEngine() throws IOException {
-    added.put(Plugin.PINS + ACME_PLUGIN, Json.of("version", "v2.0.0"));
+    added.put(Plugin.PIN_PREFIX + ACME_PLUGIN, Json.of("version", "v2.0.0"));
     filter(new Engine("acme", "v1.0.0"), Purpose.MOVE, catalogWithAcmeVersions(Set.of("v1.0.0")));
     assertThat(report.manualSteps()).singleElement().asString().contains("acme v2.0.0");
   }

@@ -64,7 +64,7 @@ final class ProductConversionTest {
 
   @Test
   void workflowsAreLeftOutOfVault() {
-    toVault.convertOther("workflows/team/nightly");
+    toVault.convertOutsideMounts("workflows/team/nightly");
 
     assertThat(report.leftOut()).singleElement().asString().endsWith(": sys/workflows/");
   }

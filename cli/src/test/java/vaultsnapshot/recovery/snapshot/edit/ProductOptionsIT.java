@@ -223,11 +223,11 @@ final class ProductOptionsIT {
     RewriteReport report = move(WITH_OPTIONS.get(product), product);
     assertThat(table(product))
         .filteredOn(row ->
-            (row.widensAccess() ? report.widenedAccess() : report.leftOut())
+            (row.widensAccessIfLost() ? report.widenedAccess() : report.leftOut())
                 .stream()
                     .noneMatch(line ->
                         line.contains("doesn't support " + row.name() + ", so")
-                            && (row.entryKind().key().isEmpty()
+                            && (row.entryKind().keyOrPrefix().isEmpty()
                                 || line.matches(".*: .*" + place(row) + ".*"))))
         .extracting(row -> place(row) + " " + row.name())
         .isEmpty();
@@ -247,8 +247,8 @@ final class ProductOptionsIT {
     assertThat(LISTING.get(target))
         .filteredOn(policy -> !LISTING.get(other(target)).contains(policy))
         .hasSizeGreaterThan(5)
-        .filteredOn(
-            policy -> !ListingRules.allowMoreIn(target == Product.OPENBAO, new PolicyText(policy)))
+        .filteredOn(policy ->
+            !ListingRules.mayAllowMoreIn(target == Product.OPENBAO, new PolicyText(policy)))
         .isEmpty();
   }
 
@@ -298,12 +298,12 @@ final class ProductOptionsIT {
   private static String place(Option row) {
     String mount =
         Map.of("system", "sys", "pki", "(pki|longer)")
-            .getOrDefault(row.entryKind().type(), row.entryKind().type());
-    return "(auth/)?" + mount + "/" + row.entryKind().path();
+            .getOrDefault(row.entryKind().mountType(), row.entryKind().mountType());
+    return "(auth/)?" + mount + "/" + row.entryKind().apiPath();
   }
 
   private static List<Option> table(Product product) {
-    return product == Product.VAULT ? ProductOptions.OF_VAULT : ProductOptions.OF_OPENBAO;
+    return product == Product.VAULT ? ProductOptions.VAULT_ONLY : ProductOptions.OPENBAO_ONLY;
   }
 
   private static Product other(Product product) {

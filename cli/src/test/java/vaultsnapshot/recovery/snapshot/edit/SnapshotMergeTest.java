@@ -24,7 +24,7 @@ import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
-import vaultsnapshot.recovery.snapshot.kv.KvSecrets;
+import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.seal.SealKeyUnwrapper;
@@ -266,7 +266,7 @@ final class SnapshotMergeTest {
 
   private static OpenSnapshot open(byte[] archive) throws IOException {
     ArchiveVerifier.verify(new ByteArrayInputStream(archive), (key, value) -> {});
-    return sealed(archive).unseal(SealKeyUnwrapper.of(OpenableSnapshots.shamirKey()));
+    return sealed(archive).unseal(SealKeyUnwrapper.forKey(OpenableSnapshots.shamirKey()));
   }
 
   private static byte[] write(RewrittenArchive archive) throws IOException {
@@ -290,7 +290,7 @@ final class SnapshotMergeTest {
   private static List<String> secrets(OpenSnapshot snapshot, String folder) throws Exception {
     List<String> secrets = new ArrayList<>();
     AllSecrets.read(
-        new KvSecrets(snapshot.namespace("")),
+        new KvSecretReader(snapshot.namespace("")),
         folder,
         (path, secret) -> secrets.add(path + secret.read().data()));
     return secrets;

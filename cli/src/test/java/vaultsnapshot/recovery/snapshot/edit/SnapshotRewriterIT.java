@@ -83,7 +83,7 @@ final class SnapshotRewriterIT {
   private static OpenSnapshot open(Path file, List<String> unsealKeys) throws IOException {
     byte[] key = OpenableSnapshots.combine(unsealKeys.toArray(String[]::new));
     return new SealedSnapshot(new PackedArchive(() -> Files.newInputStream(file)))
-        .unseal(SealKeyUnwrapper.of(key));
+        .unseal(SealKeyUnwrapper.forKey(key));
   }
 
   private static String encode(String path) {

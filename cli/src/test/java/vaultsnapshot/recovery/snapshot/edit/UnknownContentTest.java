@@ -26,7 +26,7 @@ final class UnknownContentTest {
 
   static Stream<Arguments> unknown() throws IOException {
     byte[] longer = ExtraMember.addTo(OpenableSnapshots.read("snapshot.snap"));
-    SealKeyUnwrapper key = SealKeyUnwrapper.of(OpenableSnapshots.shamirKey());
+    SealKeyUnwrapper key = SealKeyUnwrapper.forKey(OpenableSnapshots.shamirKey());
     return Stream.of(
         Arguments.of("member extra.bin", OpenableSnapshots.sealed(longer).unseal(key)),
         Arguments.of(

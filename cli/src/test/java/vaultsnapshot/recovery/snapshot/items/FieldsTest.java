@@ -16,11 +16,11 @@ final class FieldsTest {
       new FieldRules()
           .showValues("policies limits.rate")
           .showDurations("ttl")
-          .withCredentials("PasswordHash")
+          .markCredentials("PasswordHash")
           .ignore("last_used")
           .markUserMap("options")
           .showValues("options.version")
-          .withDefaults(json("{'renewable':true}"));
+          .addDefaults(json("{'renewable':true}"));
 
   @ParameterizedTest
   @CsvSource(

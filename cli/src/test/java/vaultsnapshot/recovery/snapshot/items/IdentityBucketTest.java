@@ -35,7 +35,7 @@ final class IdentityBucketTest {
         bucket.put(Kind.GROUPS, id, Optional.of(group));
         expected.put(id, group.toBytes());
       }
-      stored = bucket.toBytes(Kind.GROUPS.nameFor(id));
+      stored = bucket.toBytes(Kind.GROUPS.relativeKeyFor(id));
 
       Map<String, byte[]> found = new HashMap<>();
       for (ProtobufMessage item : ProtobufMessage.parse(stored).messages(2)) {

@@ -28,7 +28,7 @@ final class RecordReaderTest {
 
   @Test
   void countOfIssuedCertificatesIsNoChange() {
-    assertThat(ItemTable.find(ItemTable.NO_MOUNT, "pki-certificate-counts/2026/12").form())
+    assertThat(ItemTable.findRow(ItemTable.NO_MOUNT_KIND, "pki-certificate-counts/2026/12").form())
         .isEqualTo(RecordType.Form.NOISE);
   }
 
@@ -59,8 +59,8 @@ final class RecordReaderTest {
   void onlyCountersAreBothShownAndCredentials() throws IOException {
     forEachRecord((parsedKey, _) ->
         assertThat(
-                parsedKey.type().fieldRules().credentials().stream()
-                    .filter(parsedKey.type().fieldRules().shown()::contains))
+                parsedKey.type().fieldRules().credentialFields().stream()
+                    .filter(parsedKey.type().fieldRules().shownFields()::contains))
             .isSubsetOf("latest_version", "min_available_version"));
   }
 
@@ -68,7 +68,7 @@ final class RecordReaderTest {
   void namesMayContainWhatPatternsMean() {
     String name = "user/$1\\\n";
     ParsedStorageKey user =
-        new ParsedStorageKey(ItemTable.find("auth/userpass", name), "", "auth/u/", "", name);
+        new ParsedStorageKey(ItemTable.findRow("auth/userpass", name), "", "auth/u/", "", name);
 
     assertThat(user.path()).isEqualTo("auth/u/users/$1\\\n");
   }
@@ -80,12 +80,13 @@ final class RecordReaderTest {
     new Random(1).nextBytes(filler);
     String member = HexFormat.of().formatHex(filler);
     ByteArrayOutputStream group = new ByteArrayOutputStream();
-    ProtobufMessage.writeBytes(group, 2, "dev".getBytes(UTF_8));
-    ProtobufMessage.writeBytes(group, 5, member.getBytes(UTF_8));
-    ProtobufMessage.writeBytes(group, 5, member.substring(0, 60).getBytes(UTF_8));
+    ProtobufMessage.writeBytesField(group, 2, "dev".getBytes(UTF_8));
+    ProtobufMessage.writeBytesField(group, 5, member.getBytes(UTF_8));
+    ProtobufMessage.writeBytesField(group, 5, member.substring(0, 60).getBytes(UTF_8));
     ByteArrayOutputStream wrapper = new ByteArrayOutputStream();
-    ProtobufMessage.writeBytes(wrapper, 1, "type.googleapis.com/identity.Group".getBytes(UTF_8));
-    ProtobufMessage.writeBytes(wrapper, 2, group.toByteArray());
+    ProtobufMessage.writeBytesField(
+        wrapper, 1, "type.googleapis.com/identity.Group".getBytes(UTF_8));
+    ProtobufMessage.writeBytesField(wrapper, 2, group.toByteArray());
     ByteArrayOutputStream stored = new ByteArrayOutputStream();
     stored.write('S');
     try (OutputStream snappy =
@@ -95,7 +96,7 @@ final class RecordReaderTest {
     }
     String name = "packer/group/buckets/1";
     ParsedStorageKey bucket =
-        new ParsedStorageKey(ItemTable.find("identity", name), "", "identity/", "", name);
+        new ParsedStorageKey(ItemTable.findRow("identity", name), "", "identity/", "", name);
 
     List<ItemPart> parts = RecordReader.read(bucket, stored.toByteArray(), NOW);
 
@@ -119,13 +120,13 @@ final class RecordReaderTest {
   private static ItemPart secretId(String json) {
     String name = "secret_id/a/b";
     ParsedStorageKey parsedKey =
-        new ParsedStorageKey(ItemTable.find("auth/approle", name), "", "", "", name);
+        new ParsedStorageKey(ItemTable.findRow("auth/approle", name), "", "", "", name);
     return RecordReader.read(parsedKey, json.getBytes(UTF_8), NOW).getFirst();
   }
 
   private static byte[] inField2(byte[] content) {
     ByteArrayOutputStream message = new ByteArrayOutputStream();
-    ProtobufMessage.writeBytes(message, 2, content);
+    ProtobufMessage.writeBytesField(message, 2, content);
     return message.toByteArray();
   }
 

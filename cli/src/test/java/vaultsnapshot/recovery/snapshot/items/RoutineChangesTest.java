@@ -21,7 +21,8 @@ final class RoutineChangesTest {
   private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
 
   private static ItemPart read(String engine, String name, JsonObject content, Instant takenAt) {
-    ParsedStorageKey record = new ParsedStorageKey(ItemTable.find(engine, name), "", "", "", name);
+    ParsedStorageKey record =
+        new ParsedStorageKey(ItemTable.findRow(engine, name), "", "", "", name);
     return RecordReader.read(record, content.toString().getBytes(StandardCharsets.UTF_8), takenAt)
         .getFirst();
   }

@@ -25,18 +25,18 @@ final class KvMetadataTest {
     writeNumber(time, 1, deleted.getEpochSecond());
     writeNumber(time, 2, deleted.getNano());
     ByteArrayOutputStream version = new ByteArrayOutputStream();
-    ProtobufMessage.writeBytes(version, 2, time.toByteArray());
+    ProtobufMessage.writeBytesField(version, 2, time.toByteArray());
     ByteArrayOutputStream entry = new ByteArrayOutputStream();
     writeNumber(entry, 1, 1);
-    ProtobufMessage.writeBytes(entry, 2, version.toByteArray());
+    ProtobufMessage.writeBytesField(entry, 2, version.toByteArray());
     ByteArrayOutputStream metadata = new ByteArrayOutputStream();
-    ProtobufMessage.writeBytes(metadata, 2, entry.toByteArray());
+    ProtobufMessage.writeBytesField(metadata, 2, entry.toByteArray());
     writeNumber(metadata, 3, 1);
     return new KvMetadata(metadata.toByteArray());
   }
 
   private static void writeNumber(ByteArrayOutputStream out, int field, long number) {
-    ProtobufMessage.writeNumber(out, field << 3);
-    ProtobufMessage.writeNumber(out, number);
+    ProtobufMessage.writeVarint(out, field << 3);
+    ProtobufMessage.writeVarint(out, number);
   }
 }

@@ -30,7 +30,7 @@ final class KvUpgradeTest {
   private static final String REFUSAL = "late/ was being upgraded to KV v2";
 
   @AutoClose private OpenSnapshot snapshot;
-  private KvSecrets secrets;
+  private KvSecretReader secrets;
 
   @BeforeEach
   void open() throws IOException {
@@ -41,8 +41,8 @@ final class KvUpgradeTest {
             .getAsString();
     snapshot =
         OpenableSnapshots.sealed(OpenableSnapshots.read("kv-upgrade.snap"))
-            .unseal(SealKeyUnwrapper.of(OpenableSnapshots.combine(share)));
-    secrets = new KvSecrets(snapshot.namespace(""));
+            .unseal(SealKeyUnwrapper.forKey(OpenableSnapshots.combine(share)));
+    secrets = new KvSecretReader(snapshot.namespace(""));
   }
 
   @Test

@@ -18,7 +18,9 @@ final class PolicyNameTest {
     "secret/sys/policies/acl/Web,"
   })
   void onlyThePathOfAPolicyIgnoresCase(String typed, @Nullable String stored) {
-    assertThat(PolicyName.normalizeIn(new FullPath(typed), Set.of("Team/")).map(FullPath::text))
+    assertThat(
+            PolicyName.normalizePolicyPath(new FullPath(typed), Set.of("Team/"))
+                .map(FullPath::text))
         .isEqualTo(Optional.ofNullable(stored));
   }
 

@@ -79,7 +79,8 @@ final class ProvenanceTest {
   @Test
   void copiedRootKeyEntryProvesNothing() throws IOException {
     KeyMaterial mixed =
-        new KeyMaterial(production.sealKeys(), staging.keyMaterial().rootKeys(), staging.keyring());
+        new KeyMaterial(
+            production.sealKeys(), staging.keyMaterial().rootKeyJson(), staging.keyring());
 
     assertThat(Provenance.of(with(staging, mixed, Authenticity.UNCHECKED), production).verdict())
         .isEqualTo(Verdict.UNRELATED);
@@ -99,7 +100,7 @@ final class ProvenanceTest {
     SealedSnapshot withoutTables =
         OpenableSnapshots.sealed(
             new CraftedSnapshot(production)
-                .without(MountTables.TABLES.toArray(String[]::new))
+                .without(MountTables.TABLE_KEYS.toArray(String[]::new))
                 .archive());
 
     assertThatThrownBy(() -> withoutTables.unsealWith(production))

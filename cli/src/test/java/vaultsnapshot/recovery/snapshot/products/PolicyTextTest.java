@@ -30,7 +30,7 @@ final class PolicyTextTest {
           false | path "a" { capabilities = ["update"] allowed_parameters = { action = ["deny"] } }
           """)
   void onlyACapabilityDenies(boolean denies, String text) {
-    assertThat(policy(text).denies()).isEqualTo(denies);
+    assertThat(policy(text).hasDeny()).isEqualTo(denies);
   }
 
   @ParameterizedTest
@@ -47,7 +47,7 @@ final class PolicyTextTest {
           false | path "a" { /* denied_parameters = { a = ["b"] } */ }
           """)
   void onlyDeniedValuesCount(boolean denies, String text) {
-    assertThat(policy(text).listsDeniedValues()).isEqualTo(denies);
+    assertThat(policy(text).hasDeniedValueList()).isEqualTo(denies);
   }
 
   @ParameterizedTest
@@ -64,8 +64,8 @@ final class PolicyTextTest {
           false | false | path "a/*" { capabilities = ["list"] } path "a/b" { capabilities = ["deny"] }
           """)
   void onlyCompetingWildcardsChangeListings(boolean inVault, boolean inOpenBao, String text) {
-    assertThat(ListingRules.allowMoreIn(false, policy(text))).isEqualTo(inVault);
-    assertThat(ListingRules.allowMoreIn(true, policy(text))).isEqualTo(inOpenBao);
+    assertThat(ListingRules.mayAllowMoreIn(false, policy(text))).isEqualTo(inVault);
+    assertThat(ListingRules.mayAllowMoreIn(true, policy(text))).isEqualTo(inOpenBao);
   }
 
   @Test
@@ -83,8 +83,8 @@ final class PolicyTextTest {
       lines.add(random.nextInt(4), "expiration = \"2030-01-01\"");
       PolicyText text = policy("path \"denied_parameters\" {" + String.join("\n", lines) + "}");
 
-      assertThat(text.unknownToVault()).as(text.rules()).containsExactly("expiration");
-      assertThat(text.unknownToOpenBao()).as(text.rules()).isEmpty();
+      assertThat(text.keywordsUnknownToVault()).as(text.rules()).containsExactly("expiration");
+      assertThat(text.keywordsUnknownToOpenBao()).as(text.rules()).isEmpty();
       assertThat(text.hasBlock("control_group")).as(text.rules()).isFalse();
     }
   }
@@ -129,7 +129,7 @@ final class PolicyTextTest {
                   + "}");
       assertThat(text.hasBlock("control_group")).as(comment).isEqualTo(hasGroup);
       assertThat(text.hasTemplate()).as(comment).isFalse();
-      assertThat(text.unknownToVault()).as(comment).isEmpty();
+      assertThat(text.keywordsUnknownToVault()).as(comment).isEmpty();
     }
   }
 

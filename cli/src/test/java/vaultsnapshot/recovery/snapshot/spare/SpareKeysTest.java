@@ -37,7 +37,8 @@ final class SpareKeysTest {
   void recordedSpareKeyOpensItsSnapshot() throws IOException {
     try (OpenSnapshot opened = spares(RECORDED).unseal(SHARES)) {
       assertThat(RecordCheck.of(opened)).isEqualTo(RecordCheck.of(withKms()));
-      assertThat(opened.keyMaterial().rootKeys()).isEqualTo(withKms().keyMaterial().rootKeys());
+      assertThat(opened.keyMaterial().rootKeyJson())
+          .isEqualTo(withKms().keyMaterial().rootKeyJson());
       assertThat(opened.isAuthentic()).isFalse();
       assertThatThrownBy(() -> opened.sealKeys().encrypt(new byte[1]))
           .hasMessageContaining("requires the KMS key");
@@ -51,7 +52,7 @@ final class SpareKeysTest {
       assertThat(one.salt()).isNotEqualTo(maker.make(SHARES, Instant.EPOCH).salt());
       assertThat(one.toJson())
           .doesNotContain(
-              new String(withKms().keyMaterial().rootKeys(), 2, 40, StandardCharsets.US_ASCII));
+              new String(withKms().keyMaterial().rootKeyJson(), 2, 40, StandardCharsets.US_ASCII));
       assertThatThrownBy(() -> maker.make(SHARES.subList(0, 1), Instant.EPOCH))
           .isInstanceOf(WrongKeyException.class);
     }
@@ -103,7 +104,7 @@ final class SpareKeysTest {
     opened
         .coreEntries()
         .compute(
-            SealFingerprint.RECOVERY_KEY,
+            SealFingerprint.RECOVERY_KEY_PATH,
             (_, stored) -> OpenableSnapshots.otherAccount(stored, true));
 
     assertThatThrownBy(() -> new SpareKeyMaker(opened)).hasMessageContaining("two KMS keys");

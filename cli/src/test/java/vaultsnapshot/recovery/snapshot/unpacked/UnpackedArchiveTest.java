@@ -25,7 +25,7 @@ final class UnpackedArchiveTest {
     try (StagedFile file = StagedFile.createIn(folder)) {
       UnpackedArchive unpacked = new UnpackedArchive(new ByteArrayInputStream(archive), file);
       assertThat(unpacked.raftIndex()).isEqualTo(7);
-      byte[] sums = unpacked.open(_ -> {}, () -> {}).readSums();
+      byte[] sums = unpacked.startPass(_ -> {}, () -> {}).readSums();
       assertThat(new String(sums, UTF_8)).contains(Sha256.hex(file.open().readAllBytes()));
     }
   }

@@ -44,7 +44,7 @@ final class SnapshotUnsealerTest {
   @AutoClose
   private final SnapshotUnsealer unsealer =
       new SnapshotUnsealer(
-          user, _ -> new SpareKeySource.Found(List.of(), "none"), NoAws.sealAccess());
+          user, _ -> new SpareKeySource.FoundSpareKeys(List.of(), "none"), NoAws.sealAccess());
 
   @Test
   void keysOfTheRunningClusterOpenSnapshotsFromBeforeARekey() throws Exception {
@@ -123,7 +123,7 @@ final class SnapshotUnsealerTest {
     return new OpenSnapshot(
         old.archive(),
         old.coreEntries(),
-        new KeyMaterial(rotated, old.keyMaterial().rootKeys(), old.keyring()),
+        new KeyMaterial(rotated, old.keyMaterial().rootKeyJson(), old.keyring()),
         Authenticity.AUTHENTIC);
   }
 

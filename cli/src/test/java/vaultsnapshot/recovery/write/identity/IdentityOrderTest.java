@@ -114,7 +114,8 @@ final class IdentityOrderTest {
               random.nextBoolean() ? List.of("default") : List.of("default", "other"),
               "identity_policies",
               damaged.policiesOf(OPERATOR));
-      return new OperatorAccess(TokenStatus.read(token), Optional.of(damaged.groupsOf(OPERATOR)));
+      return new OperatorAccess(
+          TokenStatus.fromJson(token), Optional.of(damaged.groupsOf(OPERATOR)));
     }
 
     /** Returns false if the plan was refused. */
@@ -182,7 +183,8 @@ final class IdentityOrderTest {
     }
 
     private static PlannedChange change(FullPath path) {
-      return Difference.MISSING.asChange(path, Optional.of(AccessChange.WITHOUT_DETAILS), false);
+      return Difference.MISSING.toPlannedChange(
+          path, Optional.of(AccessChange.WITHOUT_DETAILS), false);
     }
 
     private void send(String request, IoRunnable effect) throws IOException, InterruptedException {
@@ -215,7 +217,7 @@ final class IdentityOrderTest {
 
     /** The incident can have taken any of the operator's rights. */
     @Override
-    public List<WriteStep> markDenied(List<WriteStep> steps) {
+    public List<WriteStep> markDeniedSteps(List<WriteStep> steps) {
       boolean hasAllRights = random.nextBoolean();
       Map<FullPath, Boolean> denied = new HashMap<>();
       List<WriteStep> marked = new ArrayList<>();
@@ -231,11 +233,11 @@ final class IdentityOrderTest {
     }
 
     @Override
-    public PolicySources sources() {
+    public PolicySources readPolicySources() {
       Map<String, Set<String>> policies = new HashMap<>();
       Map<String, Set<String>> parents = new HashMap<>();
       damaged.holders.forEach((id, holder) -> {
-        if (operator.includes(id)) {
+        if (operator.isEntityOrGroupId(id)) {
           policies.put(id, holder.policies);
           parents.put(id, holder.parents);
         }
@@ -249,8 +251,8 @@ final class IdentityOrderTest {
     }
 
     @Override
-    public List<String> entityIds() {
-      return live.entityIds();
+    public List<String> listEntityIds() {
+      return live.listEntityIds();
     }
 
     @Override

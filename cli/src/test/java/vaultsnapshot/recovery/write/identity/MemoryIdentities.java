@@ -105,7 +105,7 @@ final class MemoryIdentities implements IdentityApi {
   }
 
   Identity identity(String id) {
-    return Identity.fromApi(show(id)).forApi();
+    return Identity.fromApi(show(id)).withOnlyApiWritableFields();
   }
 
   /** A group stores its entities and its parents. An entity doesn't store its groups. */
@@ -160,7 +160,7 @@ final class MemoryIdentities implements IdentityApi {
   }
 
   @Override
-  public List<String> entityIds() {
+  public List<String> listEntityIds() {
     return holders.keySet().stream().filter(id -> holders.get(id).isEntity()).toList();
   }
 

@@ -26,7 +26,7 @@ final class StoredRoleTest {
   }
 
   private static Optional<Long> translate(Object ttl) {
-    return StoredRole.toApi(RoleKind.SSH, Json.of("ttl", ttl))
+    return StoredRole.toApiFormat(RoleKind.SSH, Json.of("ttl", ttl))
         .map(role -> role.get("ttl").getAsLong());
   }
 }

@@ -20,26 +20,26 @@ import vaultsnapshot.vault.SystemApi;
  * Checks the standby nodes. OpenBao standbys serve reads themselves, and keep stale quotas and
  * mounts if they miss a change while they are down.
  */
-public record Standbys(VaultSession cluster, TargetCluster target, PollingClock polling) {
+public record StandbyCheck(VaultSession cluster, TargetCluster target, PollingClock pollingClock) {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
   /** How long a standby is given to catch up with a restore before it is reported. */
-  private static final Duration CATCHING_UP = Duration.ofSeconds(20);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(20);
 
   /**
    * A standby that needs the user's attention.
    *
    * @param node the node's ID and address
-   * @param responds true if the node responds, but is still paused or has stale data; false if it
-   *     is sealed or can't be reached
+   * @param isResponding true if the node responds, but is still paused or has stale data; false if
+   *     it is sealed or can't be reached
    */
-  public record StandbyProblem(String node, boolean responds) {}
+  public record StandbyProblem(String node, boolean isResponding) {}
 
   /**
    * A value to read from each standby. The standby has caught up when the response at {@code path}
-   * has {@code id} in {@code field}.
+   * has {@code fieldValue} in {@code field}.
    */
-  public record ExpectedValue(String namespace, String path, String field, String id) {
+  public record ExpectedValue(String namespace, String path, String field, String fieldValue) {
     /**
      * Returns the expectation that a standby shows the mount with its UUID. The path alone proves
      * nothing, because a stale standby can have a different mount at the same path.
@@ -55,56 +55,57 @@ public record Standbys(VaultSession cluster, TargetCluster target, PollingClock 
 
   /** Returns the standbys that are unreachable or sealed. */
   public List<StandbyProblem> findUnavailable() throws IOException, InterruptedException {
-    return check(List.of());
+    return findProblems(List.of());
   }
 
   /**
    * Returns the standbys that are unreachable, sealed or still paused, or don't return the expected
    * values.
    */
-  public List<StandbyProblem> check(List<ExpectedValue> expected)
+  public List<StandbyProblem> findProblems(List<ExpectedValue> expected)
       throws IOException, InterruptedException {
     List<StandbyProblem> problems = new ArrayList<>();
-    for (Map.Entry<String, URI> standby : target.standbys().entrySet()) {
+    for (Map.Entry<String, URI> standby : target.standbyAddresses().entrySet()) {
       URI address = standby.getValue();
       // A standby can't be checked if it shares its address with another node. That happens if the
       // address is a load balancer's, or was guessed.
-      boolean ownAddress = Collections.frequency(target.addresses(), address) == 1;
-      String name = standby.getKey() + (ownAddress ? " (" + address + ")" : "");
+      boolean hasUniqueAddress = Collections.frequency(target.addresses(), address) == 1;
+      String name = standby.getKey() + (hasUniqueAddress ? " (" + address + ")" : "");
       DataApi api =
           DataApi.of(cluster.withActiveNode(cluster.node().withAddress(address)), "")
               .withTimeout(RESPONSE_TIMEOUT);
-      if (!ownAddress || !isUnsealed(address)) {
+      if (!hasUniqueAddress || !probeIsUnsealed(address)) {
         problems.add(new StandbyProblem(name, false));
-      } else if (!polling.pollUntil(CATCHING_UP, () -> serves(api, expected))) {
+      } else if (!pollingClock.pollUntil(
+          CATCH_UP_TIMEOUT, () -> servesExpectedValues(api, expected))) {
         problems.add(new StandbyProblem(name, true));
       }
     }
     return problems;
   }
 
-  private boolean isUnsealed(URI node) throws InterruptedException {
+  private boolean probeIsUnsealed(URI node) throws InterruptedException {
     try {
       return cluster.vault().isTrusted(node)
           && !SystemApi.of(cluster.withTimeout(RESPONSE_TIMEOUT).vault())
               .readSealStatus(node)
               .sealed();
-    } catch (VaultException silent) {
+    } catch (VaultException nodeUnavailable) {
       return false;
     }
   }
 
-  private static boolean serves(DataApi api, List<ExpectedValue> all)
+  private static boolean servesExpectedValues(DataApi api, List<ExpectedValue> expectedValues)
       throws VaultException, InterruptedException {
-    for (ExpectedValue expected : all) {
+    for (ExpectedValue expected : expectedValues) {
       // Send each read twice to detect a standby that is still paused, because a pause lets one
       // request from each client address pass.
       for (int i = 0; i < 2; i++) {
         Optional<JsonObject> response = api.inNamespace(expected.namespace()).read(expected.path());
         if (response.isEmpty()
             || !Json.text(response.get(), expected.field())
-                .orElse(expected.id())
-                .equals(expected.id())) {
+                .orElse(expected.fieldValue())
+                .equals(expected.fieldValue())) {
           return false;
         }
       }

@@ -31,15 +31,15 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * a salted hash of the secret's path and the version number. One pass is enough, because an archive
  * has the metadata first, then the salt, and then the versions.
  */
-public final class KvVersions {
-  private static final byte[] NO_DATA = "null".getBytes(StandardCharsets.US_ASCII);
+public final class KvVersionReader {
+  private static final byte[] JSON_NULL_BYTES = "null".getBytes(StandardCharsets.US_ASCII);
 
   private final Namespace namespace;
   private final KvMount mount;
 
-  private record Version(KvMetadata secret, long number) {}
+  private record Version(KvMetadata metadata, long number) {}
 
-  KvVersions(Namespace namespace, KvMount mount) {
+  KvVersionReader(Namespace namespace, KvMount mount) {
     this.namespace = namespace;
     this.mount = mount;
   }
@@ -47,7 +47,7 @@ public final class KvVersions {
   /** Chooses which version of a secret to read, if any. */
   @FunctionalInterface
   public interface VersionFilter {
-    Optional<Long> version(KvMetadata secret, Instant takenAt) throws IOException;
+    Optional<Long> chooseVersion(KvMetadata secret, Instant takenAt) throws IOException;
   }
 
   /**
@@ -69,42 +69,42 @@ public final class KvVersions {
       throws IOException, InterruptedException {
     Set<String> keys = new HashSet<>();
     KvPathCipher.of(namespace, mount)
-        .ifPresent(known -> names.forEach(name -> keys.add(known.metadataKey(name))));
+        .ifPresent(cipher -> names.forEach(name -> keys.add(cipher.metadataKey(name))));
     // If a computed storage key isn't in the snapshot, search all secrets, because the server may
     // encrypt names differently.
-    boolean hasAll = namespace.snapshot().readAll(keys).size() == names.size();
-    read(hasAll ? keys : List.of(mount.listingStoragePrefix()), filter, receiver);
+    boolean foundAllKeys = namespace.snapshot().readRecords(keys).size() == names.size();
+    read(foundAllKeys ? keys : List.of(mount.listingStoragePrefix()), filter, receiver);
   }
 
-  private KvMetadata metadata(EntryReader entry) throws IOException {
+  private KvMetadata readMetadata(EntryReader entry) throws IOException {
     return KvMetadata.read(entry.key(), namespace.decrypt(entry));
   }
 
   private void read(
       Collection<String> prefixes, VersionFilter filter, LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
-    List<Version> selected = new ArrayList<>();
-    List<Version> missing;
+    List<Version> selectedVersions = new ArrayList<>();
+    List<Version> missingVersions;
     try (EntryReader reader = namespace.openSnapshotReader()) {
       for (String prefix : EntryReader.inStoredOrder(prefixes)) {
         while (reader.next(prefix)) {
-          KvMetadata secret = metadata(reader);
+          KvMetadata secret = readMetadata(reader);
           filter
-              .version(secret, reader.archive().time())
-              .ifPresent(number -> selected.add(new Version(secret, number)));
+              .chooseVersion(secret, reader.archive().time())
+              .ifPresent(number -> selectedVersions.add(new Version(secret, number)));
         }
       }
       Instant takenAt = reader.archive().time();
-      missing =
+      missingVersions =
           readData(
               reader,
-              selected,
+              selectedVersions,
               (version, content) ->
-                  receiver.accept(path(version), () -> secret(version, content, takenAt)));
+                  receiver.accept(path(version), () -> toSecret(version, content, takenAt)));
     }
-    for (Version lost : missing) {
+    for (Version missingVersion : missingVersions) {
       receiver.accept(
-          path(lost),
+          path(missingVersion),
           () -> {
             throw new ExplainedException(
                 "This secret's data is missing from the snapshot. Choose another snapshot"
@@ -123,18 +123,18 @@ public final class KvVersions {
       Collection<KvMetadata> secrets,
       BiConsumer<String, byte[]> receiver)
       throws IOException, InterruptedException {
-    KvVersions versions = new KvVersions(namespace, mount);
-    List<Version> newest =
+    KvVersionReader versions = new KvVersionReader(namespace, mount);
+    List<Version> newestVersions =
         secrets.stream().map(secret -> new Version(secret, secret.currentVersion())).toList();
-    List<Version> missing;
+    List<Version> missingVersions;
     try (EntryReader reader = namespace.openSnapshotReader()) {
-      missing =
+      missingVersions =
           versions.readData(
               reader,
-              newest,
+              newestVersions,
               (version, content) ->
                   receiver.accept(
-                      version.secret().name(),
+                      version.metadata().name(),
                       ProtobufMessage.read(
                           versions.path(version),
                           content.read(),
@@ -142,7 +142,8 @@ public final class KvVersions {
     }
     // Pass missing data as empty instead of failing, so that the other secrets can still be
     // recovered. Writing the affected secret later fails with an explanation.
-    missing.forEach(lost -> receiver.accept(lost.secret().name(), new byte[0]));
+    missingVersions.forEach(
+        missingVersion -> receiver.accept(missingVersion.metadata().name(), new byte[0]));
   }
 
   @FunctionalInterface
@@ -158,32 +159,34 @@ public final class KvVersions {
   private List<Version> readData(EntryReader reader, List<Version> versions, DataReceiver receiver)
       throws IOException, InterruptedException {
     if (!reader.find(mount.dataStoragePrefix() + "salt")) {
-      return readByTime(reader, versions, receiver);
+      return readByCreationTime(reader, versions, receiver);
     }
     String salt = new String(namespace.decrypt(reader), StandardCharsets.UTF_8);
-    Map<String, Version> byKey = new TreeMap<>();
-    versions.forEach(
-        version -> byKey.put(key(mount, salt, version.secret().name(), version.number()), version));
-    List<Version> missing = new ArrayList<>();
-    for (Map.Entry<String, Version> wanted : byKey.entrySet()) {
-      if (reader.find(wanted.getKey())) {
-        receiver.accept(wanted.getValue(), namespace.content(reader));
+    Map<String, Version> versionsByKey = new TreeMap<>();
+    versions.forEach(version ->
+        versionsByKey.put(
+            dataStorageKey(mount, salt, version.metadata().name(), version.number()), version));
+    List<Version> missingVersions = new ArrayList<>();
+    for (Map.Entry<String, Version> keyAndVersion : versionsByKey.entrySet()) {
+      if (reader.find(keyAndVersion.getKey())) {
+        receiver.accept(keyAndVersion.getValue(), namespace.content(reader));
       } else {
-        missing.add(wanted.getValue());
+        missingVersions.add(keyAndVersion.getValue());
       }
     }
-    return missing;
+    return missingVersions;
   }
 
   private String path(Version version) {
-    return mount.path() + version.secret().name();
+    return mount.path() + version.metadata().name();
   }
 
-  private static String createdTime(String key, LazyContent<byte[]> version) throws IOException {
+  private static String readCreatedTime(String key, LazyContent<byte[]> version)
+      throws IOException {
     return ProtobufMessage.read(
         key,
         version.read(),
-        message -> KvMetadata.time(message.message(KvVersionField.CREATED_TIME)));
+        message -> KvMetadata.formatTime(message.message(KvVersionField.CREATED_TIME)));
   }
 
   /**
@@ -191,49 +194,52 @@ public final class KvVersions {
    * missing. If the first write to an engine was rejected as too large, OpenBao never stores the
    * salt, and can't read the engine itself after a restart.
    */
-  private List<Version> readByTime(
+  private List<Version> readByCreationTime(
       EntryReader reader, List<Version> versions, DataReceiver receiver)
       throws IOException, InterruptedException {
-    Map<String, List<Version>> unread =
+    Map<String, List<Version>> unreadVersionsByTime =
         versions.stream()
             .collect(
                 Collectors.groupingBy(
-                    version -> version.secret().createdTime(version.number()),
+                    version -> version.metadata().createdTime(version.number()),
                     TreeMap::new,
                     Collectors.toList()));
-    while (!unread.isEmpty() && reader.next(mount.dataStoragePrefix() + "versions/")) {
+    while (!unreadVersionsByTime.isEmpty()
+        && reader.next(mount.dataStoragePrefix() + "versions/")) {
       LazyContent<byte[]> content = namespace.content(reader);
-      String time = createdTime(reader.key(), content);
-      List<Version> matching = unread.getOrDefault(time, List.of());
+      String time = readCreatedTime(reader.key(), content);
+      List<Version> matchingVersions = unreadVersionsByTime.getOrDefault(time, List.of());
       // Versions with the same creation time can't be told apart, so they count as missing.
-      if (matching.size() == 1) {
-        unread.remove(time);
-        receiver.accept(matching.getFirst(), content);
+      if (matchingVersions.size() == 1) {
+        unreadVersionsByTime.remove(time);
+        receiver.accept(matchingVersions.getFirst(), content);
       }
     }
-    return unread.values().stream().flatMap(List::stream).toList();
+    return unreadVersionsByTime.values().stream().flatMap(List::stream).toList();
   }
 
-  private KvSecret secret(Version version, LazyContent<byte[]> content, Instant takenAt)
+  private KvSecret toSecret(Version version, LazyContent<byte[]> content, Instant takenAt)
       throws IOException {
     String path = path(version);
     byte[] data =
         ProtobufMessage.read(path, content.read(), message -> message.bytes(KvVersionField.DATA));
     return new KvSecret(
         path,
-        Arrays.equals(data, NO_DATA) ? JsonNull.INSTANCE : StoredJson.parse(path, data),
-        version.secret().describe(version.number()),
-        version.secret().settings(),
-        version.secret().isDeleted(version.number(), takenAt));
+        Arrays.equals(data, JSON_NULL_BYTES) ? JsonNull.INSTANCE : StoredJson.parse(path, data),
+        version.metadata().apiMetadataOf(version.number()),
+        version.metadata().settings(),
+        version.metadata().isDeleted(version.number(), takenAt));
   }
 
   /** Returns the storage key of the data of one version of a secret. */
-  public static String key(KvMount mount, String salt, String name, long version) {
-    String hash = HexFormat.of().formatHex(hash(Sha256.newDigest(), salt, name, version));
+  public static String dataStorageKey(KvMount mount, String salt, String name, long version) {
+    String hash =
+        HexFormat.of().formatHex(saltedVersionHash(Sha256.newDigest(), salt, name, version));
     return mount.dataStoragePrefix() + "versions/" + hash.substring(0, 3) + "/" + hash.substring(3);
   }
 
-  public static byte[] hash(MessageDigest sha256, String salt, String name, long version) {
+  public static byte[] saltedVersionHash(
+      MessageDigest sha256, String salt, String name, long version) {
     return sha256.digest((salt + name + "|" + version).getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -15,13 +15,13 @@ import vaultsnapshot.recovery.snapshot.items.ItemPart;
  * auth method, or an entity alias. This works for any kind of item. An AppRole alias contains a
  * role ID, which is a credential, so never print the results.
  */
-public final class Ids {
-  private static final String ACCESSOR = "auth_[\\w-]+_[0-9a-f]{8}";
-  private static final Pattern ID =
-      Pattern.compile("[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|" + ACCESSOR);
-  private static final Pattern ALIAS = Pattern.compile(ACCESSOR + "/.+", Pattern.DOTALL);
+public final class IdScanner {
+  private static final String ACCESSOR_REGEX = "auth_[\\w-]+_[0-9a-f]{8}";
+  private static final Pattern UUID_OR_ACCESSOR =
+      Pattern.compile("[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|" + ACCESSOR_REGEX);
+  private static final Pattern ALIAS = Pattern.compile(ACCESSOR_REGEX + "/.+", Pattern.DOTALL);
 
-  private Ids() {}
+  private IdScanner() {}
 
   /**
    * Returns the IDs in all strings of a JSON value, including those embedded in texts such as
@@ -29,7 +29,7 @@ public final class Ids {
    */
   public static Set<String> referencedBy(JsonElement value) {
     Set<String> ids = new HashSet<>();
-    collect(value, ids);
+    collectIds(value, ids);
     return ids;
   }
 
@@ -41,19 +41,19 @@ public final class Ids {
     FieldRules rules = item.type().fieldRules();
     Set<String> ids = new HashSet<>();
     for (String field : item.fields().keySet()) {
-      if (!rules.credentials().contains(field) && !rules.ignored().contains(field)) {
-        collect(item.fields().get(field), ids);
+      if (!rules.credentialFields().contains(field) && !rules.ignoredFields().contains(field)) {
+        collectIds(item.fields().get(field), ids);
       }
     }
     return ids;
   }
 
-  private static void collect(JsonElement value, Set<String> ids) {
+  private static void collectIds(JsonElement value, Set<String> ids) {
     switch (value) {
-      case JsonObject object -> object.asMap().values().forEach(member -> collect(member, ids));
-      case JsonArray array -> array.forEach(member -> collect(member, ids));
+      case JsonObject object -> object.asMap().values().forEach(member -> collectIds(member, ids));
+      case JsonArray array -> array.forEach(member -> collectIds(member, ids));
       case JsonPrimitive text when text.isString() -> {
-        ID.matcher(text.getAsString()).results().forEach(id -> ids.add(id.group()));
+        UUID_OR_ACCESSOR.matcher(text.getAsString()).results().forEach(id -> ids.add(id.group()));
         if (ALIAS.matcher(text.getAsString()).matches()) {
           ids.add(text.getAsString());
         }

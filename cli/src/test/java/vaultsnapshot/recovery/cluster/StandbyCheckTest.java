@@ -15,7 +15,7 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
-final class StandbysTest {
+final class StandbyCheckTest {
   private static final String ENGINE = "sys/internal/ui/mounts/gone/";
 
   @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(3);
@@ -31,7 +31,7 @@ final class StandbysTest {
   void nodeWithoutTheEngineIsToldFromOneThatCantBeAsked() throws Exception {
     cluster.seal(2);
     assertThat(check())
-        .extracting(Standbys.StandbyProblem::node, Standbys.StandbyProblem::responds)
+        .extracting(StandbyCheck.StandbyProblem::node, StandbyCheck.StandbyProblem::isResponding)
         .containsExactly(
             tuple("node1 (" + cluster.address(1) + ")", true),
             tuple("node2 (" + cluster.address(2) + ")", false));
@@ -41,13 +41,17 @@ final class StandbysTest {
   void nodeThatRefusesRequestsIsNamed() throws Exception {
     cluster.data().put(ENGINE, Json.of());
     cluster.failAudit();
-    assertThat(check()).extracting(Standbys.StandbyProblem::responds).containsExactly(true, true);
+    assertThat(check())
+        .extracting(StandbyCheck.StandbyProblem::isResponding)
+        .containsExactly(true, true);
   }
 
   @Test
   void nodeWithAnotherEngineAtThePathIsNamed() throws Exception {
     cluster.data().put(ENGINE, Json.of("uuid", "of the engine that gave way"));
-    assertThat(check()).extracting(Standbys.StandbyProblem::responds).containsExactly(true, true);
+    assertThat(check())
+        .extracting(StandbyCheck.StandbyProblem::isResponding)
+        .containsExactly(true, true);
   }
 
   @Test
@@ -56,13 +60,13 @@ final class StandbysTest {
     assertThat(check()).isEmpty();
   }
 
-  private List<Standbys.StandbyProblem> check() throws IOException, InterruptedException {
+  private List<StandbyCheck.StandbyProblem> check() throws IOException, InterruptedException {
     OpenSnapshot older =
         OpenableSnapshots.sealed(OpenableSnapshots.read("before-disable.snap"))
             .unsealWith(OpenableSnapshots.openBao());
     NamespacedMount gone =
         new NamespacedMount("", older.namespace("").mountOf("gone/").orElseThrow());
-    return new Standbys(cluster.session(), target, cluster.polling())
-        .check(List.of(Standbys.ExpectedValue.of(gone)));
+    return new StandbyCheck(cluster.session(), target, cluster.polling())
+        .findProblems(List.of(StandbyCheck.ExpectedValue.of(gone)));
   }
 }

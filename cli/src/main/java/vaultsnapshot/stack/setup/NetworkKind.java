@@ -8,33 +8,34 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.config.VaultAddressParser;
 
 /** The kind of network that an address is in, according to this machine's DNS. */
-public enum Network {
+public enum NetworkKind {
   PUBLIC,
   PRIVATE,
   THIS_MACHINE,
   ONLY_IPV6;
 
-  public static Network of(URI address) {
+  public static NetworkKind of(URI address) {
     try {
       return Stream.of(InetAddress.getAllByName(VaultAddressParser.host(address)))
-          .map(Network::of)
+          .map(NetworkKind::of)
           .sorted()
           .findFirst()
           .orElseThrow();
-    } catch (UnknownHostException internalName) {
+    } catch (UnknownHostException unresolvableHost) {
       return PRIVATE;
     }
   }
 
-  private static Network of(InetAddress address) {
+  private static NetworkKind of(InetAddress address) {
     if (address.isLoopbackAddress() || address.isAnyLocalAddress()) {
       return THIS_MACHINE;
     } else if (!(address instanceof Inet4Address)) {
       return ONLY_IPV6;
     }
     // Treat the shared address space 100.64.0.0/10 as private, because VPCs and VPNs use it.
-    boolean shared = address.getAddress()[0] == 100 && (address.getAddress()[1] & 0xC0) == 64;
-    return shared || address.isSiteLocalAddress() || address.isLinkLocalAddress()
+    boolean isSharedAddressSpace =
+        address.getAddress()[0] == 100 && (address.getAddress()[1] & 0xC0) == 64;
+    return isSharedAddressSpace || address.isSiteLocalAddress() || address.isLinkLocalAddress()
         ? PRIVATE
         : PUBLIC;
   }

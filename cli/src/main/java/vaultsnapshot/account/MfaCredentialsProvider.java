@@ -23,34 +23,34 @@ import vaultsnapshot.core.text.Printable;
  * Like the AWS CLI, this class prompts on the terminal, even if the command's streams are
  * redirected.
  */
-final class MfaProfile implements AwsCredentialsProvider {
-  private static final String TERMINAL = "/dev/tty";
-  private static final Duration RENEW_BEFORE_END = Duration.ofMinutes(1);
+final class MfaCredentialsProvider implements AwsCredentialsProvider {
+  private static final String TERMINAL_DEVICE = "/dev/tty";
+  private static final Duration RENEWAL_MARGIN = Duration.ofMinutes(1);
 
   private final String profile;
-  private final String serial;
-  private final AwsCredentialsProvider source;
+  private final String mfaSerial;
+  private final AwsCredentialsProvider sourceProvider;
   private final StsClient sts;
-  private final AssumeRoleRequest withoutCode;
+  private final AssumeRoleRequest requestWithoutCode;
   private Optional<Credentials> session = Optional.empty();
 
-  MfaProfile(
+  MfaCredentialsProvider(
       String profile,
-      String serial,
-      AwsCredentialsProvider source,
+      String mfaSerial,
+      AwsCredentialsProvider sourceProvider,
       StsClient sts,
-      AssumeRoleRequest withoutCode) {
+      AssumeRoleRequest requestWithoutCode) {
     this.profile = profile;
-    this.serial = serial;
-    this.source = source;
+    this.mfaSerial = mfaSerial;
+    this.sourceProvider = sourceProvider;
     this.sts = sts;
-    this.withoutCode = withoutCode;
+    this.requestWithoutCode = requestWithoutCode;
   }
 
   @Override
   public synchronized AwsCredentials resolveCredentials() {
-    Instant soon = Instant.now().plus(RENEW_BEFORE_END);
-    if (session.isEmpty() || session.get().expiration().isBefore(soon)) {
+    Instant renewalCutoff = Instant.now().plus(RENEWAL_MARGIN);
+    if (session.isEmpty() || session.get().expiration().isBefore(renewalCutoff)) {
       session = Optional.of(assumeRole());
     }
     Credentials keys = session.get();
@@ -61,40 +61,40 @@ final class MfaProfile implements AwsCredentialsProvider {
   private Credentials assumeRole() {
     // Resolve the source credentials first: they can prompt too, and the MFA code would expire in
     // the meantime.
-    source.resolveCredentials();
-    AssumeRoleRequest.Builder request = withoutCode.toBuilder();
+    sourceProvider.resolveCredentials();
+    AssumeRoleRequest.Builder request = requestWithoutCode.toBuilder();
     // Without a terminal, try without a code, because not every role requires MFA.
-    Optional<String> code = askForCode(serial);
-    code.ifPresent(typed -> request.serialNumber(serial).tokenCode(typed));
+    Optional<String> code = askForCode(mfaSerial);
+    code.ifPresent(typedCode -> request.serialNumber(mfaSerial).tokenCode(typedCode));
     try {
       return sts.assumeRole(request.build()).credentials();
-    } catch (AwsServiceException refused) {
-      if (LoginFailure.isStsUnavailable(refused)) {
-        throw refused;
+    } catch (AwsServiceException stsError) {
+      if (LoginFailure.isStsUnavailable(stsError)) {
+        throw stsError;
       }
       String problem =
           code.isEmpty()
               ? "needs an MFA code, but there is no terminal to prompt for it. Instead of the profile, use the temporary credentials from: aws configure export-credentials --format env --profile "
                   + Printable.shellWord(profile)
               : "couldn't assume its role (%s). Check the MFA code. Each code works only once."
-                  .formatted(new AwsErrorResponse(refused).code());
-      SdkClientException failure = LoginFailure.of(profile, problem);
-      failure.addSuppressed(refused);
+                  .formatted(new AwsErrorResponse(stsError).codeOrStatus());
+      SdkClientException failure = LoginFailure.profileError(profile, problem);
+      failure.addSuppressed(stsError);
       throw failure;
     }
   }
 
-  private static Optional<String> askForCode(String serial) {
-    try (RandomAccessFile terminal = new RandomAccessFile(TERMINAL, "rw")) {
-      String typed = "";
-      while (typed != null && !typed.strip().matches("\\d{6}")) {
+  private static Optional<String> askForCode(String mfaSerial) {
+    try (RandomAccessFile terminal = new RandomAccessFile(TERMINAL_DEVICE, "rw")) {
+      String typedCode = "";
+      while (typedCode != null && !typedCode.strip().matches("\\d{6}")) {
         terminal.write(
             "Enter the 6-digit MFA code for %s: "
-                .formatted(Printable.escapeLine(serial))
+                .formatted(Printable.escapeLine(mfaSerial))
                 .getBytes(UTF_8));
-        typed = terminal.readLine();
+        typedCode = terminal.readLine();
       }
-      return Optional.ofNullable(typed).map(String::strip);
+      return Optional.ofNullable(typedCode).map(String::strip);
     } catch (IOException noTerminal) {
       return Optional.empty();
     }

@@ -17,24 +17,24 @@ import vaultsnapshot.vault.DataApi;
  * Finds the audit devices and plugins that a running cluster's configuration file declares ({@link
  * ConfigFileDeclarations}), even without the cluster's unseal keys.
  */
-final class DeclaredInCluster {
-  private DeclaredInCluster() {}
+final class DeclarationsReader {
+  private DeclarationsReader() {}
 
   /**
    * Reads the audit devices and plugins that the configuration file declares, from a fresh snapshot
    * if there is one, or else through the API. Returns nothing if the API denies the token.
    */
   static Optional<ConfigFileDeclarations> read(
-      DataApi api, TargetCluster target, Optional<OpenSnapshot> current)
+      DataApi api, TargetCluster target, Optional<OpenSnapshot> freshSnapshot)
       throws IOException, InterruptedException {
     if (!target.isOpenBao()) {
       return Optional.of(ConfigFileDeclarations.NONE);
     }
-    if (current.isPresent()) {
-      return Optional.of(ConfigFileDeclarations.readFrom(current.get()));
+    if (freshSnapshot.isPresent()) {
+      return Optional.of(ConfigFileDeclarations.readFrom(freshSnapshot.get()));
     }
     return Task.runOrEmptyOnPermanentFailure(
-        () -> new ConfigFileDeclarations(devices(api), plugins(api)));
+        () -> new ConfigFileDeclarations(readDeclaredAuditDevices(api), readDeclaredPlugins(api)));
   }
 
   /**
@@ -42,19 +42,22 @@ final class DeclaredInCluster {
    * the sanitized configuration shows which devices are declared, and only {@code sys/audit} shows
    * their options.
    */
-  private static List<JsonObject> devices(DataApi api) throws IOException, InterruptedException {
+  private static List<JsonObject> readDeclaredAuditDevices(DataApi api)
+      throws IOException, InterruptedException {
     List<JsonObject> declared =
         Json.objects(api.read("sys/config/state/sanitized").orElse(Json.of()), "audits");
     if (declared.isEmpty()) {
       return declared;
     }
-    JsonObject all = api.read("sys/audit").orElse(Json.of());
+    JsonObject enabledDevices = api.read("sys/audit").orElse(Json.of());
     return declared.stream()
-        .map(device -> Json.object(all, Json.text(device, "path").orElse("")).orElse(device))
+        .map(device ->
+            Json.object(enabledDevices, Json.text(device, "path").orElse("")).orElse(device))
         .toList();
   }
 
-  private static List<Plugin> plugins(DataApi api) throws IOException, InterruptedException {
+  private static List<Plugin> readDeclaredPlugins(DataApi api)
+      throws IOException, InterruptedException {
     List<Plugin> declared = new ArrayList<>();
     JsonObject catalog = api.read("sys/plugins/catalog").orElse(Json.of());
     for (JsonObject entry : Json.objects(catalog, "detailed")) {

@@ -10,26 +10,26 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
  * PKI issuer, recreating the item makes a new storage record. Only the name, or the certificate or
  * key material, then ties it to the old item.
  */
-public final class Successors {
-  private final Map<String, StoredItem> old;
-  private final Map<String, StoredItem> later;
+public final class SuccessorFinder {
+  private final Map<String, StoredItem> oldItems;
+  private final Map<String, StoredItem> laterItems;
 
   /**
    * An index of the later items that Vault stores by ID. Each is listed under its name, and under
    * its certificate or key material.
    */
-  private final Map<String, StoredItem> holders = new HashMap<>();
+  private final Map<String, StoredItem> itemsByNameOrMaterial = new HashMap<>();
 
   /**
    * Creates a lookup between two states of the cluster, each given as a map from item ID to item.
    */
-  public Successors(Map<String, StoredItem> old, Map<String, StoredItem> later) {
-    this.old = old;
-    this.later = later;
-    for (StoredItem item : later.values()) {
+  public SuccessorFinder(Map<String, StoredItem> oldItems, Map<String, StoredItem> laterItems) {
+    this.oldItems = oldItems;
+    this.laterItems = laterItems;
+    for (StoredItem item : laterItems.values()) {
       if (item.mainPart().isPresent() && item.parsedKey().type().form().isStoredById()) {
-        holders.put(item.mainPart().get().nameKey(), item);
-        CaRecords.materialOf(item).ifPresent(material -> holders.put(material, item));
+        itemsByNameOrMaterial.put(item.mainPart().get().nameKey(), item);
+        CaRecords.materialOf(item).ifPresent(material -> itemsByNameOrMaterial.put(material, item));
       }
     }
   }
@@ -38,14 +38,15 @@ public final class Successors {
    * Returns what the later state has in place of an old item: the item itself, or else a new item
    * with the same certificate or key material, or else a new item with the same name.
    */
-  public Optional<StoredItem> inPlaceOf(StoredItem item) {
-    StoredItem itself = later.get(item.id());
-    if (itself != null) {
-      return Optional.of(itself);
+  public Optional<StoredItem> findSelfOrSuccessor(StoredItem item) {
+    StoredItem sameItem = laterItems.get(item.id());
+    if (sameItem != null) {
+      return Optional.of(sameItem);
     }
-    Optional<StoredItem> withSameKey = CaRecords.materialOf(item).map(holders::get);
-    if (withSameKey.isPresent() && isNew(withSameKey.get())) {
-      return withSameKey;
+    Optional<StoredItem> itemWithSameMaterial =
+        CaRecords.materialOf(item).map(itemsByNameOrMaterial::get);
+    if (itemWithSameMaterial.isPresent() && isNew(itemWithSameMaterial.get())) {
+      return itemWithSameMaterial;
     }
     return namesakeOf(item).filter(this::isNew);
   }
@@ -55,14 +56,14 @@ public final class Successors {
    * compared.
    */
   public Optional<StoredItem> namesakeOf(StoredItem item) {
-    StoredItem holder = holders.get(item.mainPart().orElseThrow().nameKey());
-    if (holder == null || holder.id().equals(item.id())) {
+    StoredItem namesake = itemsByNameOrMaterial.get(item.mainPart().orElseThrow().nameKey());
+    if (namesake == null || namesake.id().equals(item.id())) {
       return Optional.empty();
     }
-    return Optional.of(holder);
+    return Optional.of(namesake);
   }
 
   private boolean isNew(StoredItem item) {
-    return !old.containsKey(item.id());
+    return !oldItems.containsKey(item.id());
   }
 }

@@ -24,26 +24,29 @@ import vaultsnapshot.recovery.trust.SameClusterGuard;
  * hands over to a {@link SnapshotWalk}. Whatever needs no unseal keys comes before the prompt for
  * them.
  */
-record FirstSnapshot(
+record RecoverFlow(
     SnapshotRecovery recovery,
     SnapshotOpener opener,
     SearchableHistory history,
-    LeftoverWords words) {
+    LeftoverWords leftoverWords) {
 
   /** Runs the whole recovery, and returns whether everything was recovered. */
-  boolean recover(RecoveryRequest typed) throws IOException, InterruptedException {
-    OutsideExclusions exclusions = OutsideExclusions.checkAgainstCluster(typed, mode());
+  boolean recover(RecoveryRequest typedRequest) throws IOException, InterruptedException {
+    OutsideExclusions exclusions =
+        OutsideExclusions.checkAgainstCluster(typedRequest, interaction());
 
     try (TemporarySnapshot file = download()) {
       recovery.gate().checkRaftIndexAndNodes(file.checkResults());
       RetainedVersionOffer offer =
-          new RetainedVersionOffer(recovery, typed, file, file.readSealed().takenAt());
+          new RetainedVersionOffer(recovery, typedRequest, file, file.readSealed().takenAt());
       return switch (offer.offer(history.olderChoice(file.location()))) {
         case RetainedVersionOffer.Ended ended ->
             ended.result().status() == RunResult.Status.COMPLETE;
-        case RetainedVersionOffer.NeedsKeys next -> {
-          try (CheckedSnapshot checked = decryptOrAdvise(file, offer.with(next.request()))) {
-            yield planAndWalk(typed, next, new SnapshotWithFile(file, checked), exclusions);
+        case RetainedVersionOffer.NeedsKeys needsKeys -> {
+          try (CheckedSnapshot checkedSnapshot =
+              decryptOrAdvise(file, offer.withRequest(needsKeys.request()))) {
+            yield planAndWalk(
+                typedRequest, needsKeys, new SnapshotWithFile(file, checkedSnapshot), exclusions);
           }
         }
       };
@@ -52,10 +55,11 @@ record FirstSnapshot(
 
   private TemporarySnapshot download() throws IOException, InterruptedException {
     CommandContext context = recovery.context();
-    SelectedSnapshot selected = SnapshotSelector.select(context, history.argument());
-    context.inform(TextKind.SOURCE, "Reading " + selected.location());
+    SelectedSnapshot selectedSnapshot =
+        SnapshotSelector.select(context, history.snapshotArgument());
+    context.inform(TextKind.SOURCE, "Reading " + selectedSnapshot.location());
     return TemporarySnapshot.unpackAndCloseOriginal(
-        selected, () -> TemporarySnapshot.unpackAndHash(context, selected));
+        selectedSnapshot, () -> TemporarySnapshot.unpackAndHash(context, selectedSnapshot));
   }
 
   /** Decrypts the snapshot. Without keys, it points to a version that the cluster still has. */
@@ -63,72 +67,75 @@ record FirstSnapshot(
       throws IOException, InterruptedException {
     try {
       return opener.decrypt(file);
-    } catch (InputEndedException | UnavailableKeyException noKeys) {
-      offer.advise();
-      throw noKeys;
+    } catch (InputEndedException | UnavailableKeyException keysUnavailable) {
+      offer.printRollbackAdvice();
+      throw keysUnavailable;
     }
   }
 
   private boolean planAndWalk(
-      RecoveryRequest typed,
-      RetainedVersionOffer.NeedsKeys answer,
-      SnapshotWithFile opened,
+      RecoveryRequest typedRequest,
+      RetainedVersionOffer.NeedsKeys needsKeys,
+      SnapshotWithFile openSnapshot,
       OutsideExclusions exclusions)
       throws IOException, InterruptedException {
     WalkMessages messages =
-        new WalkMessages(recovery, history, typed, opened.snapshot().namespaces());
-    Optional<SameClusterGuard> guard = startGuard(opened);
+        new WalkMessages(recovery, history, typedRequest, openSnapshot.snapshot().namespacePaths());
+    Optional<SameClusterGuard> guard = startGuardIfNeeded(openSnapshot);
     try {
       RecoveryRequest request =
-          new PathCorrectionOffer(recovery.access(), mode(), answer.request())
-              .ask(opened.snapshot());
-      new LeftoverWordCheck(words, request, recovery)
-          .refuseUnknownWords(opened, () -> history.listBefore(opened.file().location()));
+          new PathCorrectionOffer(recovery.access(), interaction(), needsKeys.request())
+              .ask(openSnapshot.snapshot());
+      new LeftoverWordCheck(leftoverWords, request, recovery)
+          .requireDoubtfulPathsExist(
+              openSnapshot, () -> history.listBefore(openSnapshot.file().location()));
       try (SnapshotWalk walk =
           new SnapshotWalk(
               recovery,
               history,
-              unsealerOfOlder(guard),
+              olderSnapshotUnsealer(guard),
               messages,
               exclusions,
               request,
-              plan(request, opened))) {
-        return walk.run(answer.older());
+              plan(request, openSnapshot))) {
+        return walk.run(needsKeys.olderAnswer());
       }
     } finally {
       guard.ifPresent(SameClusterGuard::close);
     }
   }
 
-  private SnapshotPlan plan(RecoveryRequest request, SnapshotWithFile opened)
+  private SnapshotPlan plan(RecoveryRequest request, SnapshotWithFile openSnapshot)
       throws IOException, InterruptedException {
     // Accept a saved plan's exclusions even if they match nothing in this snapshot. If the plan
     // was saved during a search of older snapshots, they may match only in a newer one.
     Set<String> knownExclusions =
-        mode().appliesSavedPlan() ? request.selection().excluded() : Set.of();
+        interaction().appliesSavedPlan() ? request.selection().exclusions() : Set.of();
     SnapshotChoice choice = new SnapshotChoice(/* isChosenByUser= */ true, knownExclusions);
-    return recovery.plan(request, PathsLeftOut.NOTHING, opened, choice);
+    return recovery.plan(request, PathsLeftOut.NOTHING, openSnapshot, choice);
   }
 
   /** Another tool's history can mix clusters, so a search must stay with the first snapshot's. */
-  private Optional<SameClusterGuard> startGuard(SnapshotWithFile first)
+  private Optional<SameClusterGuard> startGuardIfNeeded(SnapshotWithFile firstSnapshot)
       throws IOException, InterruptedException {
     boolean hasExternalHistory = recovery.context().historyOption().address().isPresent();
     if (!hasExternalHistory || !history.maySearch()) {
       return Optional.empty();
     }
     return Optional.of(
-        recovery.gate().startSameClusterSearch(first.file().readSealed(), first.snapshot()));
+        recovery
+            .gate()
+            .startSameClusterSearch(firstSnapshot.file().readSealed(), firstSnapshot.snapshot()));
   }
 
-  private SnapshotWithFile.Unsealer unsealerOfOlder(Optional<SameClusterGuard> guard) {
+  private SnapshotWithFile.Unsealer olderSnapshotUnsealer(Optional<SameClusterGuard> guard) {
     if (guard.isEmpty()) {
       return opener::decrypt;
     }
     return file -> guard.get().open(file, opener.hasUsedCurrentKeys(), () -> opener.decrypt(file));
   }
 
-  private Interaction mode() {
+  private Interaction interaction() {
     return recovery.execution().interaction();
   }
 }

@@ -13,9 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.support.Seed;
 
-final class RelativeTimeTest {
+final class RelativeTimeConverterTest {
   private static final Instant NOW = Instant.parse("2026-11-24T19:00:00Z");
-  private final RelativeTime converter = new RelativeTime(() -> NOW);
+  private final RelativeTimeConverter converter = new RelativeTimeConverter(() -> NOW);
 
   @Test
   void anyAgeSelectsThatLongAgo() {

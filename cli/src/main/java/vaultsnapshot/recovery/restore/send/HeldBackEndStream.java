@@ -11,33 +11,33 @@ import vaultsnapshot.vault.RaftApi;
  * Streams an archive, and runs a callback before it releases the last bytes. Vault doesn't restore
  * an archive until it has them.
  */
-final class HeldBackEnd extends BulkReadInputStream {
+final class HeldBackEndStream extends BulkReadInputStream {
   private final InputStream archive;
-  private final IoRunnable beforeEnd;
-  private long bytesUntilEnd;
-  private boolean released;
+  private final IoRunnable beforeLastBytes;
+  private long bytesUntilHoldBack;
+  private boolean isEndReleased;
 
   /** Wraps an archive of the given size. The caller closes {@code archive}. */
-  HeldBackEnd(InputStream archive, long sizeBytes, IoRunnable beforeEnd) {
+  HeldBackEndStream(InputStream archive, long sizeBytes, IoRunnable beforeLastBytes) {
     this.archive = archive;
-    this.bytesUntilEnd = sizeBytes - RaftApi.END_BYTES;
-    this.beforeEnd = beforeEnd;
+    this.bytesUntilHoldBack = sizeBytes - RaftApi.ARCHIVE_END_BYTES;
+    this.beforeLastBytes = beforeLastBytes;
   }
 
   @Override
   public int read(byte[] buffer, int offset, int length) throws IOException {
-    if (bytesUntilEnd > 0) {
-      int count = archive.read(buffer, offset, (int) Math.min(bytesUntilEnd, length));
-      bytesUntilEnd -= Math.max(0, count);
+    if (bytesUntilHoldBack > 0) {
+      int count = archive.read(buffer, offset, (int) Math.min(bytesUntilHoldBack, length));
+      bytesUntilHoldBack -= Math.max(0, count);
       return count;
     }
-    if (!released) {
+    if (!isEndReleased) {
       try {
-        beforeEnd.run();
+        beforeLastBytes.run();
       } catch (InterruptedException interrupted) {
         throw new InterruptedIOException("Interrupted.");
       }
-      released = true;
+      isEndReleased = true;
     }
     return archive.read(buffer, offset, length);
   }

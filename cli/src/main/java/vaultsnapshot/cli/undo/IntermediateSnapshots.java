@@ -18,30 +18,30 @@ import vaultsnapshot.recovery.undo.DeletedMountOrKey;
  * Searches the snapshots between an undo's FROM and TO for the last copy of each deleted mount or
  * transit key. Searches nothing if FROM isn't part of a history.
  */
-final class LaterSnapshots {
+final class IntermediateSnapshots {
   private final ClusterAccess access;
   private final OpenSnapshot keyringSnapshot;
-  private final SelectedSnapshot first;
-  private final Optional<String> to;
-  private Optional<Map<String, String>> found = Optional.empty();
+  private final SelectedSnapshot fromSnapshot;
+  private final Optional<String> toLocation;
+  private Optional<Map<String, String>> cachedLocations = Optional.empty();
 
   /**
    * Prepares the search.
    *
    * @param keyringSnapshot a fresh snapshot of the running cluster, whose keyring decrypts the
    *     searched snapshots
-   * @param first the FROM snapshot
-   * @param to the location of the TO snapshot; empty for the running cluster
+   * @param fromSnapshot the FROM snapshot
+   * @param toLocation the location of the TO snapshot; empty for the running cluster
    */
-  LaterSnapshots(
+  IntermediateSnapshots(
       ClusterAccess access,
       OpenSnapshot keyringSnapshot,
-      SelectedSnapshot first,
-      Optional<String> to) {
+      SelectedSnapshot fromSnapshot,
+      Optional<String> toLocation) {
     this.access = access;
     this.keyringSnapshot = keyringSnapshot;
-    this.first = first;
-    this.to = to;
+    this.fromSnapshot = fromSnapshot;
+    this.toLocation = toLocation;
   }
 
   /**
@@ -49,35 +49,36 @@ final class LaterSnapshots {
    * still contains it. Only the first call searches. Later calls, made after the user has narrowed
    * the plan, reuse its result.
    */
-  Map<String, String> findLast(List<DeletedMountOrKey> originals)
+  Map<String, String> findLastLocations(List<DeletedMountOrKey> deletedItems)
       throws IOException, InterruptedException {
-    if (found.isEmpty()) {
-      found = Optional.of(search(originals));
+    if (cachedLocations.isEmpty()) {
+      cachedLocations = Optional.of(search(deletedItems));
     }
-    return found.get();
+    return cachedLocations.get();
   }
 
-  private Map<String, String> search(List<DeletedMountOrKey> originals)
+  private Map<String, String> search(List<DeletedMountOrKey> deletedItems)
       throws IOException, InterruptedException {
-    Optional<SnapshotHistory> history = first.history();
-    if (originals.isEmpty() || history.isEmpty()) {
+    Optional<SnapshotHistory> history = fromSnapshot.history();
+    if (deletedItems.isEmpty() || history.isEmpty()) {
       return Map.of();
     }
-    List<SnapshotHistory.Entry> between =
-        history.get().after(first.location()).stream()
-            .takeWhile(entry -> !to.equals(Optional.of(entry.location())))
+    List<SnapshotHistory.Entry> entriesBetween =
+        history.get().entriesAfter(fromSnapshot.location()).stream()
+            .takeWhile(entry -> !toLocation.equals(Optional.of(entry.location())))
             .toList();
     Map<String, String> locations = new TreeMap<>();
-    DeletedMountOrKey.findLast(
-            originals,
-            between.size(),
-            (index, wanted) -> read(history.get(), between.get(index), wanted))
-        .forEach((path, index) -> locations.put(path, between.get(index).location()));
+    DeletedMountOrKey.findLastSnapshotIndexes(
+            deletedItems,
+            entriesBetween.size(),
+            (index, wantedItems) ->
+                findPresentIn(history.get(), entriesBetween.get(index), wantedItems))
+        .forEach((path, index) -> locations.put(path, entriesBetween.get(index).location()));
     return locations;
   }
 
-  private List<DeletedMountOrKey> read(
-      SnapshotHistory history, SnapshotHistory.Entry entry, List<DeletedMountOrKey> wanted)
+  private List<DeletedMountOrKey> findPresentIn(
+      SnapshotHistory history, SnapshotHistory.Entry entry, List<DeletedMountOrKey> wantedItems)
       throws IOException, InterruptedException {
     access
         .context()
@@ -91,7 +92,7 @@ final class LaterSnapshots {
                 .gate()
                 .open(file.postponeRaftIndexCheck(), new KeyChoice.ClusterKeyring(keyringSnapshot))
                 .decrypted()) {
-      return DeletedMountOrKey.presentIn(snapshot, wanted);
+      return DeletedMountOrKey.presentIn(snapshot, wantedItems);
     } catch (ExplainedException unreadable) {
       access
           .context()

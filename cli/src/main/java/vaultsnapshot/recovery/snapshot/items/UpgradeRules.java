@@ -22,7 +22,7 @@ import vaultsnapshot.core.text.Json;
  *       <td>{@link #withLocationHeader}
  * </table>
  */
-public final class Upgrades {
+public final class UpgradeRules {
   /** The policies that the server writes itself, and refuses to change. */
   static final Set<String> SERVER_MANAGED_POLICIES = Set.of("root", "response-wrapping");
 
@@ -30,15 +30,16 @@ public final class Upgrades {
    * The name of a policy that is built into Vault. In OpenBao, it is an ordinary name that users
    * can choose.
    */
-  static final String VAULT_POLICY = "control-group";
+  static final String VAULT_ONLY_POLICY_NAME = "control-group";
 
-  private static final String HEADERS = "allowed_response_headers";
+  private static final String RESPONSE_HEADERS_FIELD = "allowed_response_headers";
   private static final JsonPrimitive LOCATION_HEADER = new JsonPrimitive("Location");
 
-  private Upgrades() {}
+  private UpgradeRules() {}
 
   public static boolean isServerManagedPolicy(String name, boolean isOpenBao) {
-    return SERVER_MANAGED_POLICIES.contains(name) || (!isOpenBao && name.equals(VAULT_POLICY));
+    return SERVER_MANAGED_POLICIES.contains(name)
+        || (!isOpenBao && name.equals(VAULT_ONLY_POLICY_NAME));
   }
 
   /**
@@ -70,14 +71,15 @@ public final class Upgrades {
     if (!Json.text(entry, "type").orElse("").matches("(ns_)?identity")) {
       return entry;
     }
-    JsonObject upgraded = entry.deepCopy();
-    JsonObject config = Json.objectOrEmpty(upgraded, "config");
-    JsonArray headers = config.get(HEADERS) instanceof JsonArray list ? list : new JsonArray();
+    JsonObject upgradedEntry = entry.deepCopy();
+    JsonObject config = Json.objectOrEmpty(upgradedEntry, "config");
+    JsonArray headers =
+        config.get(RESPONSE_HEADERS_FIELD) instanceof JsonArray list ? list : new JsonArray();
     if (!headers.contains(LOCATION_HEADER)) {
       headers.add(LOCATION_HEADER);
     }
-    config.add(HEADERS, headers);
-    upgraded.add("config", config);
-    return upgraded;
+    config.add(RESPONSE_HEADERS_FIELD, headers);
+    upgradedEntry.add("config", config);
+    return upgradedEntry;
   }
 }

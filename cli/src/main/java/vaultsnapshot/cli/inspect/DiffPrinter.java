@@ -51,48 +51,49 @@ import vaultsnapshot.recovery.tasks.ParallelCalls;
  * Prints the results of {@code diff}: the changes to standard output, and everything else to
  * standard error.
  */
-record DiffTexts(
+record DiffPrinter(
     CommandContext context,
     Scope scope,
-    boolean json,
-    boolean patch,
-    Optional<Path> spareKey,
+    boolean printsJson,
+    boolean showsPatch,
+    Optional<Path> spareKeyFile,
     Set<PathCorrection> corrections) {
   /**
    * The maximum width of the path column. Longer paths overflow it, so that one long path doesn't
    * push the details of all lines to the right.
    */
-  private static final int MAX_ALIGNED = 48;
+  private static final int MAX_PATH_COLUMN_WIDTH = 48;
 
-  private static final int MAX_LISTED = 20;
+  private static final int MAX_LISTED_NAMES = 20;
 
   /**
    * The most paths that a suggested 'recover' lists. With more changes, 'undo' is suggested
    * instead.
    */
-  private static final int MAX_TYPED = 3;
+  private static final int MAX_SUGGESTED_PATHS = 3;
 
   /**
    * Two compared snapshots and their differences.
    *
-   * @param from the first snapshot's S3 URI or file path
-   * @param to the second snapshot's S3 URI or file path, or the address of the running cluster
-   * @param since the time of the first snapshot
-   * @param until the time of the second snapshot
+   * @param fromLocation the first snapshot's S3 URI or file path
+   * @param toLocation the second snapshot's S3 URI or file path, or the address of the running
+   *     cluster
+   * @param fromTime the time of the first snapshot
+   * @param toTime the time of the second snapshot
    * @param secretFields the changed fields of KV secrets, by path
    * @param gap the gap between the second snapshot and the later end time that the user asked for,
    *     if any. Changes in that gap aren't shown
    */
   record Interval(
-      String from,
-      String to,
-      Instant since,
-      Instant until,
+      String fromLocation,
+      String toLocation,
+      Instant fromTime,
+      Instant toTime,
       SnapshotDiff diff,
       Map<String, List<FieldDiff>> secretFields,
       Optional<SnapshotGap> gap) {
-    Interval withGap(Optional<SnapshotGap> other) {
-      return new Interval(from, to, since, until, diff, secretFields, other);
+    Interval withGap(Optional<SnapshotGap> newGap) {
+      return new Interval(fromLocation, toLocation, fromTime, toTime, diff, secretFields, newGap);
     }
   }
 
@@ -108,27 +109,28 @@ record DiffTexts(
    */
   void printChanges(Interval interval, String typedFrom) {
     SnapshotDiff diff = interval.diff();
-    if (json) {
+    if (printsJson) {
       context.printData(RecordJson.format(toJson(interval)).strip());
     } else {
       int width =
           diff.changes().stream()
               .mapToInt(change -> IntervalSummary.pathWithMarker(change).length())
-              .filter(length -> length <= MAX_ALIGNED)
+              .filter(length -> length <= MAX_PATH_COLUMN_WIDTH)
               .max()
               .orElse(1);
       for (ChangedItem item : diff.items()) {
         context.printData(
             ("%-" + width + "s  %s")
                 .formatted(
-                    IntervalSummary.pathWithMarker(item.change()), details(item.change(), diff))
+                    IntervalSummary.pathWithMarker(item.change()),
+                    formatDetails(item.change(), diff))
                 .strip());
         // Print the changed fields as comments, so that they are skipped if the output is passed to
         // --paths.
         fieldLines(interval, item).forEach(line -> context.printData("#   " + line));
         Layout layout = context.layouts().out();
-        item.policy()
-            .filter(_ -> patch)
+        item.policyTexts()
+            .filter(_ -> showsPatch)
             .ifPresent(policy ->
                 Line.print(
                     PolicyDiff.render("#   ", policy.before(), policy.after(), layout),
@@ -139,53 +141,54 @@ record DiffTexts(
     notes(diff).forEach(context::inform);
     context.inform(summary(diff));
     explainScope(List.of(interval));
-    interval.gap().ifPresent(time -> context.warn(describeGap(time, typedFrom)));
+    interval.gap().ifPresent(gap -> context.warn(describeGap(gap, typedFrom)));
   }
 
-  private String describeGap(SnapshotGap time, String typedFrom) {
+  private String describeGap(SnapshotGap gap, String typedFrom) {
     return "Changes between %s and %s aren't shown, because the diff stops at the last snapshot before your end time. %s, run:%s"
         .formatted(
-            time.snapshotTime(),
-            time.requestedTime(),
-            time.next()
+            gap.snapshotTime(),
+            gap.requestedTime(),
+            gap.nextSnapshot()
                 .map(next ->
                     "The next snapshot is from %s. To compare with that snapshot"
                         .formatted(next.time()))
                 .orElse("There is no later snapshot yet. To compare with the running cluster"),
-            commands()
-                .diff(
+            commandRenderer()
+                .diffLine(
                     typedFrom,
-                    time.next().map(SnapshotGap.Next::name),
-                    Stream.concat(pathOptions().stream(), Stream.of("--patch").filter(_ -> patch))
+                    gap.nextSnapshot().map(SnapshotGap.NextSnapshot::name),
+                    Stream.concat(
+                            pathOptions().stream(), Stream.of("--patch").filter(_ -> showsPatch))
                         .toList()));
   }
 
-  private CommandRenderer commands() {
-    return CommandRenderer.of(context, ParallelCalls.DEFAULT_THREADS, spareKey);
+  private CommandRenderer commandRenderer() {
+    return CommandRenderer.of(context, ParallelCalls.DEFAULT_THREADS, spareKeyFile);
   }
 
   /**
    * Returns a table with the number of changes in each interval between snapshots. Scripts read
    * this table, so it includes intervals without changes.
    */
-  private String counts(List<Interval> intervals) {
-    boolean withLines = !scope.paths().isEmpty();
+  private String countsTable(List<Interval> intervals) {
+    boolean showsWhatColumn = !scope.paths().isEmpty();
     TextTable table =
         new TextTable(2, 3, 4)
-            .row("FROM", "UNTIL", "ADDED", "CHANGED", "DELETED", withLines ? "WHAT" : "");
+            .addRow("FROM", "UNTIL", "ADDED", "CHANGED", "DELETED", showsWhatColumn ? "WHAT" : "");
     for (Interval interval : intervals) {
       SnapshotDiff diff = interval.diff();
       List<Change> changes = diff.changes();
-      table.row(
-          interval.since().toString(),
-          interval.until().toString(),
+      table.addRow(
+          interval.fromTime().toString(),
+          interval.toTime().toString(),
           Long.toString(diff.count(Kind.ADDED)),
           Long.toString(diff.count(Kind.CHANGED)),
           Long.toString(diff.count(Kind.DELETED)),
-          withLines && changes.size() == 1
+          showsWhatColumn && changes.size() == 1
               ? IntervalSummary.pathWithMarker(changes.getFirst())
                   + "  "
-                  + details(changes.getFirst(), diff)
+                  + formatDetails(changes.getFirst(), diff)
               : "");
     }
     return table.text();
@@ -194,28 +197,28 @@ record DiffTexts(
   private String detailsOfOnlyChange(SnapshotDiff diff) {
     return scope.paths().isEmpty() || diff.items().size() != 1
         ? ""
-        : details(diff.changes().getFirst(), diff);
+        : formatDetails(diff.changes().getFirst(), diff);
   }
 
-  void printHistory(List<Interval> intervals, List<Entry> leftOut) {
-    if (json) {
+  void printHistory(List<Interval> intervals, List<Entry> skippedSnapshots) {
+    if (printsJson) {
       context.printData(
           RecordJson.format(
                   Json.of(
                       "intervals",
                       intervals.stream().map(this::toJson).toList(),
                       "leftOut",
-                      leftOut.stream().map(Entry::name).toList()))
+                      skippedSnapshots.stream().map(Entry::name).toList()))
               .strip());
     } else if (context.isInteractive()) {
       context.printData(
-          HistoryTable.text(
+          HistoryTable.render(
               context.layouts().out(),
               intervals,
-              leftOut.stream().map(Entry::time).toList(),
+              skippedSnapshots.stream().map(Entry::time).toList(),
               this::detailsOfOnlyChange));
     } else {
-      context.printData(counts(intervals));
+      context.printData(countsTable(intervals));
       if (scope.paths().isEmpty()) {
         context.inform(
             "This table has only counts. To see which items changed, add --path PATH or --json.");
@@ -227,7 +230,7 @@ record DiffTexts(
           .forEach(note ->
               endsByNote
                   .computeIfAbsent(note, _ -> new ArrayList<>())
-                  .add(interval.until().toString()));
+                  .add(interval.toTime().toString()));
     }
     endsByNote.forEach((note, ends) ->
         context.inform(
@@ -238,10 +241,10 @@ record DiffTexts(
                     note)));
     explainScope(intervals);
     suggestNextStep(intervals);
-    if (!leftOut.isEmpty()) {
+    if (!skippedSnapshots.isEmpty()) {
       context.inform(
           "Warning: Some changes may be missing, because %s couldn't be read. The lines above say why."
-              .formatted(Amounts.count(leftOut.size(), "snapshot")));
+              .formatted(Amounts.count(skippedSnapshots.size(), "snapshot")));
     }
     if (!scope.paths().isEmpty()) {
       intervals.reversed().stream()
@@ -253,16 +256,18 @@ record DiffTexts(
 
   /** Never chooses among several intervals, because only the user knows which change was bad. */
   private void suggestNextStep(List<Interval> intervals) {
-    List<Interval> revertible = intervals.stream().filter(DiffTexts::isRevertible).toList();
-    if (revertible.size() == 1) {
-      suggestCommands(revertible.getFirst());
+    List<Interval> revertibleIntervals =
+        intervals.stream().filter(DiffPrinter::isRevertible).toList();
+    if (revertibleIntervals.size() == 1) {
+      suggestCommands(revertibleIntervals.getFirst());
     } else if (intervals.stream().anyMatch(interval -> !interval.diff().changes().isEmpty())) {
       context.inform(
           "'diff' and 'undo' take any row's FROM and UNTIL%s."
               .formatted(scope.paths().isEmpty() ? "" : ", with the same --path"));
     }
-    if (revertible.size() > 1 && scope.paths().isEmpty() && context.isInteractive()) {
-      context.inform("To pick the changes to revert from a list, run:" + commands().line("undo"));
+    if (revertibleIntervals.size() > 1 && scope.paths().isEmpty() && context.isInteractive()) {
+      context.inform(
+          "To pick the changes to revert from a list, run:" + commandRenderer().line("undo"));
     }
   }
 
@@ -274,12 +279,18 @@ record DiffTexts(
     context.inform(
         "To list the changes in the interval ending %s, run:%s"
             .formatted(
-                interval.until(),
-                commands().diff(interval.from(), Optional.of(interval.to()), pathOptions())));
+                interval.toTime(),
+                commandRenderer()
+                    .diffLine(
+                        interval.fromLocation(),
+                        Optional.of(interval.toLocation()),
+                        pathOptions())));
     // With --path, the user gets a command for those paths instead.
     if (scope.paths().isEmpty() && !interval.diff().comparesDifferentClusters()) {
-      commands()
-          .render(SuggestedUndo.of(interval.from(), Optional.of(interval.to()), List.of()))
+      commandRenderer()
+          .render(
+              SuggestedUndo.of(
+                  interval.fromLocation(), Optional.of(interval.toLocation()), List.of()))
           .ifPresent(
               undo -> context.inform("To review and apply a plan that reverts them, run:" + undo));
     }
@@ -290,38 +301,38 @@ record DiffTexts(
    * or nothing if items were only added.
    */
   private Optional<String> recoveryAdvice(Interval interval) {
-    List<ChangedItem> reverted =
+    List<ChangedItem> revertibleItems =
         interval.diff().items().stream()
             .filter(item -> item.change().kind() != Kind.ADDED)
             .toList();
-    List<String> paths = reverted.stream().map(item -> item.change().path()).toList();
+    List<String> paths = revertibleItems.stream().map(item -> item.change().path()).toList();
     if (paths.isEmpty()) {
       return Optional.empty();
     }
-    if (reverted.stream().anyMatch(item -> item.change().hasCredentials())) {
+    if (revertibleItems.stream().anyMatch(item -> item.change().changesCredentials())) {
       // Don't suggest a command if passwords or keys have changed. The user must first see in a
       // plan what the old credentials would overwrite, and decide whether to revert them.
       return Optional.of(
           "The last edit changed passwords or keys, in the interval ending %s. 'recover' and 'undo' only revert those with --old-credentials. The snapshot before it is %s"
-              .formatted(interval.until(), SafeText.word(interval.from())));
+              .formatted(interval.toTime(), SafeText.quote(interval.fromLocation())));
     }
     // Suggest 'recover --overwrite' only for a few single items, and 'undo' otherwise. For a path
     // prefix or a mount, --overwrite would also revert later work.
     boolean areFewItems =
-        paths.size() <= MAX_TYPED && paths.stream().noneMatch(path -> path.endsWith("/"));
+        paths.size() <= MAX_SUGGESTED_PATHS && paths.stream().noneMatch(path -> path.endsWith("/"));
     SuggestedCommand command =
         areFewItems
-            ? SuggestedRecover.of(interval.from(), toFullPaths(paths), Flag.OVERWRITE)
+            ? SuggestedRecover.of(interval.fromLocation(), toFullPaths(paths), Flag.OVERWRITE)
             : SuggestedUndo.of(
-                interval.from(),
-                Optional.of(interval.to()),
-                toFullPaths(scope.pathsTouching(reverted)));
-    return commands()
+                interval.fromLocation(),
+                Optional.of(interval.toLocation()),
+                toFullPaths(scope.pathsMatching(revertibleItems)));
+    return commandRenderer()
         .render(command)
         .map(line ->
             "To revert the last edit or deletion (in the interval ending %s)%s, run:%s"
                 .formatted(
-                    interval.until(),
+                    interval.toTime(),
                     areFewItems ? ", and any later writes to the same items" : "",
                     line));
   }
@@ -344,7 +355,7 @@ record DiffTexts(
               case CHANGE -> "~ ";
               case REMOVE -> "- ";
             };
-        lines.add(sign + SafeText.word(secret.name()) + " (sensitive)");
+        lines.add(sign + SafeText.quote(secret.name()) + " (sensitive)");
       }
     }
     return lines;
@@ -360,14 +371,14 @@ record DiffTexts(
           "Only the namespace %s is shown, because VAULT_NAMESPACE selects it."
               .formatted(Printable.escapeLine(scope.namespace())));
     }
-    if (intervals.stream().anyMatch(interval -> !interval.diff().unreadable().isEmpty())) {
+    if (intervals.stream().anyMatch(interval -> !interval.diff().unreadableItems().isEmpty())) {
       return;
     }
-    List<ChangedItem> changed =
+    List<ChangedItem> changedItems =
         intervals.stream().flatMap(interval -> interval.diff().items().stream()).toList();
-    List<String> unchanged = new ArrayList<>(scope.paths());
-    unchanged.removeAll(scope.pathsTouching(changed));
-    for (String path : unchanged) {
+    List<String> unchangedPaths = new ArrayList<>(scope.paths());
+    unchangedPaths.removeAll(scope.pathsMatching(changedItems));
+    for (String path : unchangedPaths) {
       String advice =
           corrections.stream()
               .filter(each -> each.typedPath().equals(path))
@@ -378,7 +389,7 @@ record DiffTexts(
     }
   }
 
-  private static List<String> details(Change change) {
+  private static List<String> detailPhrases(Change change) {
     List<String> details = new ArrayList<>();
     if (change.createdAgain()) {
       details.add("created again");
@@ -405,12 +416,15 @@ record DiffTexts(
     return details;
   }
 
-  private static String details(Change change, SnapshotDiff diff) {
-    List<String> details = new ArrayList<>(details(change));
-    boolean oneDay = diff.from().truncatedTo(DAYS).equals(diff.to().truncatedTo(DAYS));
+  private static String formatDetails(Change change, SnapshotDiff diff) {
+    List<String> details = new ArrayList<>(detailPhrases(change));
+    boolean isSameDay = diff.from().truncatedTo(DAYS).equals(diff.to().truncatedTo(DAYS));
     DateTimeFormatter format =
-        oneDay ? DateTimeFormatter.ISO_LOCAL_TIME : DateTimeFormatter.ISO_INSTANT;
-    change.at().ifPresent(at -> details.add("at " + format.format(at.atOffset(ZoneOffset.UTC))));
+        isSameDay ? DateTimeFormatter.ISO_LOCAL_TIME : DateTimeFormatter.ISO_INSTANT;
+    change
+        .at()
+        .ifPresent(
+            changeTime -> details.add("at " + format.format(changeTime.atOffset(ZoneOffset.UTC))));
     return Printable.escapeLine(String.join(", ", details));
   }
 
@@ -423,7 +437,7 @@ record DiffTexts(
         Stream.concat(
                 field.removed().stream().map("-"::concat), field.added().stream().map("+"::concat))
             .toList();
-    return (name + " " + someOf(members, " ")).strip();
+    return (name + " " + joinShortened(members, " ")).strip();
   }
 
   private static List<String> notes(SnapshotDiff diff) {
@@ -432,13 +446,13 @@ record DiffTexts(
       notes.add(
           "The first snapshot is the newer one, so the diff is reversed: + marks what was deleted. Swap the two snapshots for the usual order.");
     }
-    if (!diff.unreadable().isEmpty()) {
+    if (!diff.unreadableItems().isEmpty()) {
       notes.add(
           "Not compared, because of damaged records: "
               + Printable.escapeLine(
-                  someOf(
-                      diff.unreadable().stream()
-                          .map(UnreadableItems.Unreadable::path)
+                  joinShortened(
+                      diff.unreadableItems().stream()
+                          .map(UnreadableItems.UnreadableItem::path)
                           .distinct()
                           .toList(),
                       ", ")));
@@ -456,27 +470,27 @@ record DiffTexts(
       notes.add(
           "Rate limit quotas aren't compared. One snapshot was taken while 'recover' or 'undo' had lowered the quotas to block clients.");
     }
-    if (!diff.coreRecords().isEmpty()) {
+    if (!diff.coreRecordNames().isEmpty()) {
       notes.add(
           "Also changed by Vault's own housekeeping: "
-              + Printable.escapeLine(someOf(diff.coreRecords(), ", ")));
+              + Printable.escapeLine(joinShortened(diff.coreRecordNames(), ", ")));
     }
     return notes;
   }
 
   private static String summary(SnapshotDiff diff) {
-    List<String> hidden = new ArrayList<>();
+    List<String> hiddenSummaries = new ArrayList<>();
     if (diff.outOfScopeCount() > 0) {
-      hidden.add(Amounts.count(diff.outOfScopeCount(), "change") + " at other paths");
+      hiddenSummaries.add(Amounts.count(diff.outOfScopeCount(), "change") + " at other paths");
     }
     if (!diff.routineChangeCounts().isEmpty()) {
       long records = diff.routineChangeCounts().values().stream().mapToLong(Long::longValue).sum();
       List<String> kinds =
           diff.routineChangeCounts().entrySet().stream()
               .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
-              .map(kind -> DisplayNames.of(kind.getKey()))
+              .map(kind -> DisplayNames.forJsonValue(kind.getKey()))
               .toList();
-      hidden.add(
+      hiddenSummaries.add(
           "%s in storage (%s)"
               .formatted(Amounts.count(records, "routine change"), String.join(", ", kinds)));
     }
@@ -485,19 +499,23 @@ record DiffTexts(
             diff.count(Kind.ADDED),
             diff.count(Kind.CHANGED),
             diff.count(Kind.DELETED),
-            hidden.isEmpty() ? "" : " Not shown: " + String.join("; ", hidden) + ".");
+            hiddenSummaries.isEmpty()
+                ? ""
+                : " Not shown: " + String.join("; ", hiddenSummaries) + ".");
   }
 
   private JsonObject toJson(Interval interval, ChangedItem item) {
     JsonObject change = RecordJson.toObject(item.change());
-    Optional<List<String>> ofPolicy =
-        item.policy()
-            .filter(_ -> patch)
-            .map(policy -> PolicyDiff.lines(policy.before(), policy.after()));
-    List<String> ofSecret = fieldLines(interval, item);
+    Optional<List<String>> policyLines =
+        item.policyTexts()
+            .filter(_ -> showsPatch)
+            .map(policy -> PolicyDiff.diffLines(policy.before(), policy.after()));
+    List<String> secretLines = fieldLines(interval, item);
     change
         .asMap()
-        .putAll(Json.of("diff", ofSecret.isEmpty() ? ofPolicy : Optional.of(ofSecret)).asMap());
+        .putAll(
+            Json.of("diff", secretLines.isEmpty() ? policyLines : Optional.of(secretLines))
+                .asMap());
     return change;
   }
 
@@ -505,11 +523,11 @@ record DiffTexts(
     SnapshotDiff diff = interval.diff();
     return Json.of(
         "from",
-        Json.of("location", interval.from(), "takenAt", diff.from().toString()),
+        Json.of("location", interval.fromLocation(), "takenAt", diff.from().toString()),
         "to",
-        Json.of("location", interval.to(), "takenAt", diff.to().toString()),
+        Json.of("location", interval.toLocation(), "takenAt", diff.to().toString()),
         "until",
-        interval.until().toString(),
+        interval.toTime().toString(),
         "added",
         diff.count(Kind.ADDED),
         "changed",
@@ -519,7 +537,7 @@ record DiffTexts(
         "changes",
         diff.items().stream().map(item -> toJson(interval, item)).toList(),
         "unreadable",
-        diff.unreadable().stream()
+        diff.unreadableItems().stream()
             .map(item ->
                 Json.of("path", item.path(), "in", item.isInCluster() ? "cluster" : "snapshot"))
             .toList(),
@@ -531,9 +549,9 @@ record DiffTexts(
         notes(diff));
   }
 
-  private static String someOf(List<String> all, String separator) {
-    int more = all.size() - MAX_LISTED;
-    return String.join(separator, all.stream().limit(MAX_LISTED).toList())
-        + (more > 0 ? " and %d more".formatted(more) : "");
+  private static String joinShortened(List<String> names, String separator) {
+    int omittedCount = names.size() - MAX_LISTED_NAMES;
+    return String.join(separator, names.stream().limit(MAX_LISTED_NAMES).toList())
+        + (omittedCount > 0 ? " and %d more".formatted(omittedCount) : "");
   }
 }

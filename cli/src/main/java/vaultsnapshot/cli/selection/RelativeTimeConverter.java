@@ -13,14 +13,14 @@ import picocli.CommandLine.ITypeConverter;
  * Replaces a snapshot argument such as {@code 2h} with the time that it stands for. This happens
  * once, so that a suggested command still selects the same snapshot when it is run later.
  */
-public record RelativeTime(InstantSource clock) implements ITypeConverter<String> {
+public record RelativeTimeConverter(InstantSource clock) implements ITypeConverter<String> {
   /** Returns a picocli factory that gives this converter the command's clock. */
   public static CommandLine.IFactory factory(InstantSource clock) {
     return new CommandLine.IFactory() {
       @Override
       public <T> T create(Class<T> type) throws Exception {
-        return type == RelativeTime.class
-            ? type.cast(new RelativeTime(clock))
+        return type == RelativeTimeConverter.class
+            ? type.cast(new RelativeTimeConverter(clock))
             : CommandLine.defaultFactory().create(type);
       }
     };
@@ -32,7 +32,7 @@ public record RelativeTime(InstantSource clock) implements ITypeConverter<String
    */
   @Override
   public String convert(String argument) {
-    return TimeConverter.isRelative(argument) && SnapshotFile.find(argument).isEmpty()
+    return TimeConverter.isRelative(argument) && SnapshotFile.findPath(argument).isEmpty()
         ? new TimeConverter(clock).convert(argument).toString()
         : argument;
   }
@@ -40,20 +40,21 @@ public record RelativeTime(InstantSource clock) implements ITypeConverter<String
   /**
    * Returns the bare time without a zone, such as 09:30, from which an argument was converted.
    *
-   * @param typed the command-line arguments
+   * @param typedArguments the command-line arguments
    */
-  static Optional<String> findBareTime(String converted, List<String> typed) {
-    Optional<Instant> time = TimeConverter.parseDateTime(converted);
-    if (time.isEmpty() || typed.contains(converted)) {
+  static Optional<String> findBareTime(String convertedArgument, List<String> typedArguments) {
+    Optional<Instant> time = TimeConverter.parseDateTime(convertedArgument);
+    if (time.isEmpty() || typedArguments.contains(convertedArgument)) {
       return Optional.empty();
     }
     String day = LocalDate.ofInstant(time.get(), ZoneOffset.UTC).toString();
-    return typed.stream()
+    return typedArguments.stream()
         .map(word -> word.replaceFirst("^--[a-z-]+=", ""))
         .filter(word ->
             TimeConverter.isBareTime(word)
-                && TimeConverter.lacksZone(TimeConverter.onDay(day, word)))
-        .filter(word -> TimeConverter.parseDateTime(TimeConverter.onDay(day, word)).equals(time))
+                && TimeConverter.lacksZone(TimeConverter.joinDateAndTime(day, word)))
+        .filter(word ->
+            TimeConverter.parseDateTime(TimeConverter.joinDateAndTime(day, word)).equals(time))
         .findFirst();
   }
 }

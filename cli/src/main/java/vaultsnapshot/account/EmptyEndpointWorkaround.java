@@ -13,30 +13,30 @@ import software.amazon.awssdk.core.exception.SdkClientException;
  * the empty value as a URL, and can only ignore all configured endpoints at once, so this class
  * resolves the non-empty ones itself.
  */
-record EmptyEndpoints(AwsVariables variables, ProfileFiles files, String profile) {
-  private static final String VARIABLE = "AWS_ENDPOINT_URL";
-  private static final String SETTING = "endpoint_url";
+record EmptyEndpointWorkaround(AwsVariables variables, ProfileFiles files, String profile) {
+  private static final String ENDPOINT_VARIABLE = "AWS_ENDPOINT_URL";
+  private static final String ENDPOINT_SETTING = "endpoint_url";
 
   /**
    * Maps an SDK package name to the service's name in endpoint variables and the AWS config file,
    * where the two differ.
    */
-  private static final Map<String, String> SERVICES =
+  private static final Map<String, String> SERVICE_NAMES_BY_PACKAGE =
       Map.of("secretsmanager", "secrets_manager", "ssooidc", "sso_oidc");
 
-  void applyTo(AwsClientBuilder<?, ?> client) {
-    if (variables.hasEmptyStartingWith(VARIABLE)) {
+  void applyTo(AwsClientBuilder<?, ?> clientBuilder) {
+    if (variables.hasBlankWithPrefix(ENDPOINT_VARIABLE)) {
       System.setProperty("aws.ignoreConfiguredEndpointUrls", "true");
-      String sdkPackage = client.getClass().getPackageName().replaceFirst(".*\\.", "");
-      if (!areIgnored()) {
-        find(SERVICES.getOrDefault(sdkPackage, sdkPackage))
-            .map(EmptyEndpoints::parse)
-            .ifPresent(client::endpointOverride);
+      String sdkPackage = clientBuilder.getClass().getPackageName().replaceFirst(".*\\.", "");
+      if (!areEndpointsIgnored()) {
+        findEndpoint(SERVICE_NAMES_BY_PACKAGE.getOrDefault(sdkPackage, sdkPackage))
+            .map(EmptyEndpointWorkaround::parse)
+            .ifPresent(clientBuilder::endpointOverride);
       }
     }
   }
 
-  private boolean areIgnored() {
+  private boolean areEndpointsIgnored() {
     return variables
         .get("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS")
         .or(() -> files.setting(profile, "ignore_configured_endpoint_urls"))
@@ -44,16 +44,16 @@ record EmptyEndpoints(AwsVariables variables, ProfileFiles files, String profile
         .orElse(false);
   }
 
-  private Optional<String> find(String service) {
+  private Optional<String> findEndpoint(String service) {
     return variables
-        .get(VARIABLE + "_" + service.toUpperCase(Locale.ROOT))
-        .or(() -> variables.get(VARIABLE))
+        .get(ENDPOINT_VARIABLE + "_" + service.toUpperCase(Locale.ROOT))
+        .or(() -> variables.get(ENDPOINT_VARIABLE))
         .or(() ->
             files
                 .setting(profile, "services")
-                .flatMap(name -> files.all().getSection("services", name))
-                .flatMap(section -> section.property(service + "." + SETTING)))
-        .or(() -> files.setting(profile, SETTING));
+                .flatMap(name -> files.mergedFile().getSection("services", name))
+                .flatMap(section -> section.property(service + "." + ENDPOINT_SETTING)))
+        .or(() -> files.setting(profile, ENDPOINT_SETTING));
   }
 
   private static URI parse(String text) {

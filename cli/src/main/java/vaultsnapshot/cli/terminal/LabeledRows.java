@@ -5,8 +5,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Formats the labeled rows of a restore's plan and result. */
-public final class Rows {
-  private Rows() {}
+public final class LabeledRows {
+  private LabeledRows() {}
 
   /**
    * Returns a label with the texts stacked beside it, or an empty string if all texts are empty.

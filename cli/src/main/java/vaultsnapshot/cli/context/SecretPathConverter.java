@@ -11,7 +11,7 @@ import vaultsnapshot.recovery.snapshot.names.IdentityPath;
  * because {@code recover} then recovers the whole prefix. Trailing spaces are kept, because names
  * can end with them.
  */
-public final class SecretPath implements ITypeConverter<String> {
+public final class SecretPathConverter implements ITypeConverter<String> {
 
   /** Removes whitespace and slashes at both ends, and repeated slashes. */
   public static String strip(String path) {
@@ -22,11 +22,11 @@ public final class SecretPath implements ITypeConverter<String> {
    * Parses the paths of an optional positional parameter. They can't be parsed by a picocli
    * converter, because picocli would hide the converter's error message for such a parameter.
    */
-  public static List<String> readAll(List<String> typed) throws InvalidInputException {
+  public static List<String> parseAll(List<String> typedPaths) throws InvalidInputException {
     try {
-      return typed.stream().map(new SecretPath()::convert).toList();
-    } catch (TypeConversionException empty) {
-      throw new InvalidInputException("PATH is empty. " + empty.getMessage());
+      return typedPaths.stream().map(new SecretPathConverter()::convert).toList();
+    } catch (TypeConversionException emptyPath) {
+      throw new InvalidInputException("PATH is empty. " + emptyPath.getMessage());
     }
   }
 
@@ -37,9 +37,9 @@ public final class SecretPath implements ITypeConverter<String> {
     }
     String path = text.stripLeading();
     // The slashes in an entity's or group's name stay: "/admins" and "admins" are different groups.
-    int name =
+    int nameStart =
         path.length() - IdentityPath.parse(path).flatMap(IdentityPath::name).orElse("").length();
-    return path.substring(0, name).replaceAll("/+", "/").replaceFirst("^/", "")
-        + path.substring(name);
+    return path.substring(0, nameStart).replaceAll("/+", "/").replaceFirst("^/", "")
+        + path.substring(nameStart);
   }
 }

@@ -15,9 +15,9 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.origin.TestedVersions;
 
 /** Decides which records of a snapshot should be decryptable with the cluster's keyring. */
-final class EncryptedRecords {
-  private static final String NAMESPACES = "namespaces/";
-  private static final Pattern TABLES =
+final class EncryptionExpectations {
+  private static final String NAMESPACES_PREFIX = "namespaces/";
+  private static final Pattern TABLE_KEY =
       Pattern.compile("core/((local-)?(mounts|auth|audit)|namespaces)(/.*)?");
 
   private final OpenSnapshot snapshot;
@@ -43,7 +43,7 @@ final class EncryptedRecords {
     NONE
   }
 
-  EncryptedRecords(OpenSnapshot snapshot) throws IOException {
+  EncryptionExpectations(OpenSnapshot snapshot) throws IOException {
     this.snapshot = snapshot;
     addNamespace("");
   }
@@ -54,19 +54,20 @@ final class EncryptedRecords {
    */
   private void addNamespace(String prefix) throws IOException {
     namespacePrefixes.add(prefix);
-    for (String table : MountTables.TABLES) {
+    for (String table : MountTables.TABLE_KEYS) {
       if (snapshot.coreKeysUnder(prefix + table).stream().allMatch(this::isIntact)) {
-        for (List<Mount> mounts : new MountTables(snapshot, prefix).entries(table).values()) {
+        for (List<Mount> mounts :
+            new MountTables(snapshot, prefix).mountsByStorageKey(table).values()) {
           mounts.forEach(mount -> mountPrefixes.add(prefix + mount.storagePrefix()));
         }
       }
     }
     for (String key : snapshot.coreKeysUnder(prefix + Namespace.CHILD_RECORDS_PREFIX)) {
-      String child = NAMESPACES + key.substring(key.lastIndexOf('/') + 1) + "/";
+      String childPrefix = NAMESPACES_PREFIX + key.substring(key.lastIndexOf('/') + 1) + "/";
       if (isIntact(key)
           && !Namespace.isBeingDeleted(snapshot, key)
-          && !Namespace.hasSeparateKeyring(snapshot, child)) {
-        addNamespace(child);
+          && !Namespace.hasSeparateKeyring(snapshot, childPrefix)) {
+        addNamespace(childPrefix);
       }
     }
   }
@@ -80,27 +81,30 @@ final class EncryptedRecords {
   /**
    * Returns whether every record that must decrypt here must also decrypt in the other snapshot.
    */
-  boolean expectNoMoreThan(EncryptedRecords other) throws IOException {
+  boolean areSubsetOf(EncryptionExpectations other) throws IOException {
     return other.namespacePrefixes.containsAll(namespacePrefixes)
         && other.mountPrefixes.containsAll(mountPrefixes)
-        && haveKnownFormat() == other.haveKnownFormat();
+        && hasKnownFormat() == other.hasKnownFormat();
   }
 
-  Expectation of(String key) {
-    int start = key.startsWith(NAMESPACES) ? key.indexOf('/', NAMESPACES.length()) + 1 : 0;
-    if (start > 0 && !namespacePrefixes.contains(key.substring(0, start))) {
+  Expectation expectationFor(String key) {
+    int endOfNamespace =
+        key.startsWith(NAMESPACES_PREFIX) ? key.indexOf('/', NAMESPACES_PREFIX.length()) + 1 : 0;
+    if (endOfNamespace > 0 && !namespacePrefixes.contains(key.substring(0, endOfNamespace))) {
       return Expectation.OTHER_KEYS;
     }
-    String name = key.substring(start);
-    if (name.startsWith("core/")) {
-      return TABLES.matcher(name).matches()
+    String relativeKey = key.substring(endOfNamespace);
+    if (relativeKey.startsWith("core/")) {
+      return TABLE_KEY.matcher(relativeKey).matches()
           ? Expectation.ENCRYPTED
           : Expectation.ENCRYPTED_IF_HEADER;
     }
-    if (name.startsWith("sys/") || name.startsWith(Namespace.WORKFLOWS_PREFIX)) {
-      return name.equals("sys/uiconfig_plaintext") ? Expectation.NONE : Expectation.ENCRYPTED;
+    if (relativeKey.startsWith("sys/") || relativeKey.startsWith(Namespace.WORKFLOWS_PREFIX)) {
+      return relativeKey.equals("sys/uiconfig_plaintext")
+          ? Expectation.NONE
+          : Expectation.ENCRYPTED;
     }
-    int endOfMount = key.indexOf('/', key.indexOf('/', start) + 1) + 1;
+    int endOfMount = key.indexOf('/', key.indexOf('/', endOfNamespace) + 1) + 1;
     return mountPrefixes.contains(key.substring(0, endOfMount))
         ? Expectation.ENCRYPTED
         : Expectation.NONE;
@@ -110,7 +114,7 @@ final class EncryptedRecords {
    * Returns whether the snapshot's record format is known. Vault Enterprise seal-wraps additional
    * records, and an untested version may use another format.
    */
-  boolean haveKnownFormat() throws IOException {
+  boolean hasKnownFormat() throws IOException {
     try {
       ServerVersion version = ServerVersion.of(snapshot);
       return !version.isEnterprise()

@@ -32,13 +32,13 @@ import vaultsnapshot.support.snapshots.OpenableSnapshots;
 import vaultsnapshot.support.snapshots.Rewrites;
 
 /** Compares the secrets in snapshots with recorded responses of the server's API. */
-final class KvSecretsTest {
+final class KvSecretReaderTest {
   private static final JsonObject RESPONSES = json("live-answers.json");
 
   @Test
   void folderIsNotASecret() throws Exception {
-    try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.of(shamirKey()))) {
-      KvSecrets secrets = new KvSecrets(snapshot.namespace(""));
+    try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.forKey(shamirKey()))) {
+      KvSecretReader secrets = new KvSecretReader(snapshot.namespace(""));
       assertThatThrownBy(() -> secrets.read("secret/app/", Optional.empty()))
           .hasMessageContaining("secret/app/ is a path that contains secrets");
     }
@@ -58,18 +58,19 @@ final class KvSecretsTest {
   })
   void lookupIsOnlyCertainOfPlainNamesWithNothingBelow(String name, boolean isCertain)
       throws Exception {
-    try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.of(shamirKey()))) {
+    try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.forKey(shamirKey()))) {
       Namespace root = snapshot.namespace("");
 
-      assertThat(new KvSecrets(root).certainlyLacks(root.mountOf("secret/").orElseThrow(), name))
+      assertThat(
+              new KvSecretReader(root).certainlyLacks(root.mountOf("secret/").orElseThrow(), name))
           .isEqualTo(isCertain);
     }
   }
 
   @Test
   void secretsEqualTheServersResponses() throws Exception {
-    try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.of(shamirKey()))) {
-      KvSecrets secrets = new KvSecrets(snapshot.namespace(""));
+    try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.forKey(shamirKey()))) {
+      KvSecretReader secrets = new KvSecretReader(snapshot.namespace(""));
       int compared = 0;
       for (String path : RESPONSES.keySet()) {
         if (path.startsWith("secret/")) {
@@ -86,8 +87,8 @@ final class KvSecretsTest {
 
   @Test
   void allVersionsExceptDestroyedCanBeRead() throws Exception {
-    try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.of(shamirKey()))) {
-      KvSecrets secrets = new KvSecrets(snapshot.namespace(""));
+    try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.forKey(shamirKey()))) {
+      KvSecretReader secrets = new KvSecretReader(snapshot.namespace(""));
       for (String name : List.of("app/db", "pruned", "destroyed")) {
         JsonObject versions = RESPONSES.getAsJsonObject("meta " + name).getAsJsonObject("versions");
         for (String number : versions.keySet()) {
@@ -109,8 +110,8 @@ final class KvSecretsTest {
 
   @Test
   void numbersKeepTheirFormat() throws Exception {
-    try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.of(shamirKey()))) {
-      KvSecrets secrets = new KvSecrets(snapshot.namespace(""));
+    try (OpenSnapshot snapshot = open("snapshot.snap", SealKeyUnwrapper.forKey(shamirKey()))) {
+      KvSecretReader secrets = new KvSecretReader(snapshot.namespace(""));
       assertThat(secrets.read("secret/numbers", Optional.empty()).data().toString())
           .contains("\"big\":12345678901234567890", "\"money\":1.10", "\"exp\":1e3");
     }
@@ -166,7 +167,7 @@ final class KvSecretsTest {
               snapshot
                   .keyring()
                   .encrypt(changed, mount.toString().getBytes(StandardCharsets.UTF_8)));
-      KvSecrets secrets = new KvSecrets(snapshot.namespace(""));
+      KvSecretReader secrets = new KvSecretReader(snapshot.namespace(""));
 
       assertThatThrownBy(() -> secrets.list("", _ -> {}))
           .hasMessageContaining("old/ was being disabled or moved");
@@ -182,16 +183,16 @@ final class KvSecretsTest {
     String oneShare = json("namespaces-shares.json").getAsJsonArray("keys").get(0).getAsString();
     Map<String, SealKeyUnwrapper> seals =
         Map.of(
-            "static.snap", SealKeyUnwrapper.of(staticKey),
+            "static.snap", SealKeyUnwrapper.forKey(staticKey),
             "awskms.snap", OpenableSnapshots::decryptWithKms,
-            "namespaces.snap", SealKeyUnwrapper.of(OpenableSnapshots.combine(oneShare)));
+            "namespaces.snap", SealKeyUnwrapper.forKey(OpenableSnapshots.combine(oneShare)));
     for (Map.Entry<String, SealKeyUnwrapper> seal : seals.entrySet()) {
       try (OpenSnapshot snapshot = open(seal.getKey(), seal.getValue())) {
         assertThat(RecordCheck.of(snapshot).decryptedCount()).as(seal.getKey()).isGreaterThan(20);
       }
     }
     try (OpenSnapshot snapshot = open("awskms.snap", OpenableSnapshots::decryptWithKms)) {
-      KvSecrets secrets = new KvSecrets(snapshot.namespace(""));
+      KvSecretReader secrets = new KvSecretReader(snapshot.namespace(""));
       assertThat(secrets.read("secret/a/b", Optional.empty()).data().keySet()).isNotEmpty();
     }
   }
@@ -206,8 +207,8 @@ final class KvSecretsTest {
             .toArray(String[]::new);
     JsonObject responses = recorded.getAsJsonObject("reads");
     try (OpenSnapshot snapshot =
-        open("vault-1.15.3.snap", SealKeyUnwrapper.of(OpenableSnapshots.combine(keys)))) {
-      KvSecrets secrets = new KvSecrets(snapshot.namespace(""));
+        open("vault-1.15.3.snap", SealKeyUnwrapper.forKey(OpenableSnapshots.combine(keys)))) {
+      KvSecretReader secrets = new KvSecretReader(snapshot.namespace(""));
       for (String path : List.of("secret/app/db", "secret/grün/两 b", "team/kv/x")) {
         JsonObject response =
             responses.getAsJsonObject(path.replaceFirst("^(secret|team/kv)/", "$1/data/"));
@@ -226,8 +227,8 @@ final class KvSecretsTest {
   @Test
   void secretsOfNamespacesAreNotMixedUp() throws Exception {
     assertThat(list("vault-form.snap", "")).isEqualTo(list("snapshot.snap", ""));
-    try (OpenSnapshot vault = open("vault-form.snap", SealKeyUnwrapper.of(shamirKey()));
-        OpenSnapshot openBao = open("snapshot.snap", SealKeyUnwrapper.of(shamirKey()))) {
+    try (OpenSnapshot vault = open("vault-form.snap", SealKeyUnwrapper.forKey(shamirKey()));
+        OpenSnapshot openBao = open("snapshot.snap", SealKeyUnwrapper.forKey(shamirKey()))) {
       assertThat(OpenableSnapshots.secret(vault, "secret/app/db").data())
           .isEqualTo(OpenableSnapshots.secret(openBao, "secret/app/db").data());
     }
@@ -237,10 +238,11 @@ final class KvSecretsTest {
   void namespacesAreReadWithTheClustersKeys() throws Exception {
     String share = json("namespaces-shares.json").getAsJsonArray("keys").get(0).getAsString();
     try (OpenSnapshot snapshot =
-        open("namespaces.snap", SealKeyUnwrapper.of(OpenableSnapshots.combine(share)))) {
-      assertThat(snapshot.namespaces()).contains("own/", "plain/", "plain/child/grandchild/");
+        open("namespaces.snap", SealKeyUnwrapper.forKey(OpenableSnapshots.combine(share)))) {
+      assertThat(snapshot.namespacePaths()).contains("own/", "plain/", "plain/child/grandchild/");
       for (String path : List.of("plain", "plain/child")) {
-        KvSecret secret = new KvSecrets(snapshot.namespace(path)).read("one/a", Optional.empty());
+        KvSecret secret =
+            new KvSecretReader(snapshot.namespace(path)).read("one/a", Optional.empty());
         assertThat(secret.data().get("where").getAsString()).isEqualTo(path + "/");
       }
       assertThatThrownBy(() -> snapshot.namespace("own"))
@@ -269,8 +271,8 @@ final class KvSecretsTest {
   /** Returns the newest version of each secret by its path. */
   private static Map<String, String> list(String snapshot, String path) throws Exception {
     Map<String, String> secrets = new HashMap<>();
-    try (OpenSnapshot opened = open(snapshot, SealKeyUnwrapper.of(shamirKey()))) {
-      new KvSecrets(opened.namespace(""))
+    try (OpenSnapshot opened = open(snapshot, SealKeyUnwrapper.forKey(shamirKey()))) {
+      new KvSecretReader(opened.namespace(""))
           .list(
               path,
               secret ->

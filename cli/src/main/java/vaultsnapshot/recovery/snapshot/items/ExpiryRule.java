@@ -16,25 +16,25 @@ import vaultsnapshot.core.text.Json;
  * the item on its own.
  */
 @FunctionalInterface
-interface Expiry {
-  Expiry NEVER = _ -> Optional.empty();
+interface ExpiryRule {
+  ExpiryRule NEVER = _ -> Optional.empty();
 
   /**
    * Returns the expiry time of the item with these fields, or nothing if it has none or the time
    * can't be parsed.
    */
-  Optional<Instant> of(JsonObject fields);
+  Optional<Instant> expiryTimeOf(JsonObject fields);
 
-  static Expiry fromField(String field) {
-    return fields -> Json.text(fields, field).flatMap(Expiry::parseTime);
+  static ExpiryRule fromField(String field) {
+    return fields -> Json.text(fields, field).flatMap(ExpiryRule::parseTime);
   }
 
   /**
-   * Returns a rule that uses the {@code notAfter} time of the certificate in this field, which is
-   * PEM or base64-encoded DER.
+   * Returns a rule that uses the {@code parseCertificateExpiry} time of the certificate in this
+   * field, which is PEM or base64-encoded DER.
    */
-  static Expiry ofCertificate(String field) {
-    return fields -> Json.text(fields, field).flatMap(Expiry::notAfter);
+  static ExpiryRule ofCertificate(String field) {
+    return fields -> Json.text(fields, field).flatMap(ExpiryRule::parseCertificateExpiry);
   }
 
   private static Optional<Instant> parseTime(String text) {
@@ -46,7 +46,7 @@ interface Expiry {
     }
   }
 
-  private static Optional<Instant> notAfter(String text) {
+  private static Optional<Instant> parseCertificateExpiry(String text) {
     try {
       byte[] der = Base64.getMimeDecoder().decode(text.replaceAll("-----[A-Z ]+-----", ""));
       X509Certificate certificate =

@@ -6,7 +6,7 @@ import java.net.URI;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class NetworkTest {
+final class NetworkKindTest {
   @ParameterizedTest
   @CsvSource({
     "10.0.0.1, PRIVATE",
@@ -18,7 +18,7 @@ final class NetworkTest {
     "[::1], THIS_MACHINE",
     "[2001:db8::1], ONLY_IPV6"
   })
-  void addressShowsItsNetwork(String host, Network network) {
-    assertThat(Network.of(URI.create("https://" + host + ":8200"))).isEqualTo(network);
+  void addressShowsItsNetwork(String host, NetworkKind network) {
+    assertThat(NetworkKind.of(URI.create("https://" + host + ":8200"))).isEqualTo(network);
   }
 }

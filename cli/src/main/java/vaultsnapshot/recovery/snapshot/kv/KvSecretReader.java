@@ -24,12 +24,12 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.UpgradeInfoField;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /** Reads the KV secrets of a namespace in a snapshot. */
-public record KvSecrets(Namespace namespace) {
+public record KvSecretReader(Namespace namespace) {
   /**
    * Matches the secret paths that are safe to look up directly, because neither the server nor the
    * CLI could interpret them as a different path, or as the engine's {@code config}.
    */
-  private static final Pattern PLAIN_NAME =
+  private static final Pattern UNAMBIGUOUS_NAME =
       Pattern.compile("(?!data/|metadata/|config/?$)\\w[\\w.-]*(/\\w[\\w.-]*)*/?");
 
   /**
@@ -56,20 +56,21 @@ public record KvSecrets(Namespace namespace) {
     Optional<KvPathCipher> cipher =
         mount.isPresent() ? KvPathCipher.of(namespace, mount.get()) : Optional.empty();
     if (cipher.isEmpty()
-        || !PLAIN_NAME.matcher(name).matches()
+        || !UNAMBIGUOUS_NAME.matcher(name).matches()
         || !hasFinishedUpgrade(mount.get())) {
       return false;
     }
-    try (EntryReader sample = namespace.openSnapshotReader();
-        EntryReader lookup = namespace.openSnapshotReader()) {
+    try (EntryReader sampleReader = namespace.openSnapshotReader();
+        EntryReader lookupReader = namespace.openSnapshotReader()) {
       // First check that the computed storage key is right for an existing secret, because another
       // server version may encrypt names differently.
-      return sample.next(mount.get().listingStoragePrefix())
+      return sampleReader.next(mount.get().listingStoragePrefix())
           && cipher
               .get()
-              .metadataKey(KvMetadata.read(sample.key(), namespace.decrypt(sample)).name())
-              .equals(sample.key())
-          && !lookup.next(cipher.get().metadataKey(name.replaceFirst("/$", "")));
+              .metadataKey(
+                  KvMetadata.read(sampleReader.key(), namespace.decrypt(sampleReader)).name())
+              .equals(sampleReader.key())
+          && !lookupReader.next(cipher.get().metadataKey(name.replaceFirst("/$", "")));
     }
   }
 
@@ -88,7 +89,7 @@ public record KvSecrets(Namespace namespace) {
     try (EntryReader reader = namespace.openSnapshotReader()) {
       for (KvMount mount : mounts) {
         while (reader.next(mount.listingStoragePrefix())) {
-          ListedSecret secret = describe(mount, reader);
+          ListedSecret secret = toListedSecret(mount, reader);
           if (secret.path().startsWith(prefix) || secret.path().equals(path)) {
             found.accept(secret);
           }
@@ -100,14 +101,14 @@ public record KvSecrets(Namespace namespace) {
 
   private void requireComplete(KvMount mount) throws IOException {
     namespace.requireComplete(namespace.mountOf(mount.path()).orElseThrow());
-    requireUpgraded(mount);
+    requireNotMidUpgrade(mount);
   }
 
   /**
    * Fails if the engine was in the middle of an upgrade to KV v2. An upgrade converts secrets one
    * by one and can take minutes, and lookups can't find the unconverted ones.
    */
-  private void requireUpgraded(KvMount mount) throws IOException {
+  private void requireNotMidUpgrade(KvMount mount) throws IOException {
     if (!mount.isVersioned() || hasFinishedUpgrade(mount)) {
       return;
     }
@@ -133,7 +134,7 @@ public record KvSecrets(Namespace namespace) {
     }
   }
 
-  private ListedSecret describe(KvMount mount, EntryReader reader) throws IOException {
+  private ListedSecret toListedSecret(KvMount mount, EntryReader reader) throws IOException {
     if (!mount.isVersioned()) {
       String path = mount.path() + reader.key().substring(mount.dataStoragePrefix().length());
       return new ListedSecret(path, Optional.empty(), false);
@@ -163,7 +164,7 @@ public record KvSecrets(Namespace namespace) {
   }
 
   /** Selects which secrets of a KV engine to read and, for KV v2, which version of each. */
-  public interface SecretFilter extends KvVersions.VersionFilter {
+  public interface SecretFilter extends KvVersionReader.VersionFilter {
     /** Returns whether to read the KV v1 secret with this path below its mount. */
     boolean recordAndTestWanted(String name);
   }
@@ -180,21 +181,21 @@ public record KvSecrets(Namespace namespace) {
       SecretFilter filter,
       LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
-    KvMount mount = mountOf(engine.path());
-    boolean hasSecretsBelow = names.stream().anyMatch(name -> name.isEmpty() || name.endsWith("/"));
-    if (hasSecretsBelow) {
+    KvMount mount = requireKvMount(engine.path());
+    boolean includesPrefix = names.stream().anyMatch(name -> name.isEmpty() || name.endsWith("/"));
+    if (includesPrefix) {
       requireComplete(mount);
     }
     if (!mount.isVersioned()) {
-      readUnversioned(mount, names, filter, receiver);
-    } else if (hasSecretsBelow) {
-      new KvVersions(namespace, mount).read(filter, receiver);
+      readKvV1Secrets(mount, names, filter, receiver);
+    } else if (includesPrefix) {
+      new KvVersionReader(namespace, mount).read(filter, receiver);
     } else {
-      new KvVersions(namespace, mount).readNamed(names, filter, receiver);
+      new KvVersionReader(namespace, mount).readNamed(names, filter, receiver);
     }
   }
 
-  private void readUnversioned(
+  private void readKvV1Secrets(
       KvMount mount,
       Collection<String> names,
       SecretFilter filter,
@@ -205,14 +206,14 @@ public record KvSecrets(Namespace namespace) {
         while (reader.next(mount.dataStoragePrefix() + prefix)) {
           String name = reader.key().substring(mount.dataStoragePrefix().length());
           if (filter.recordAndTestWanted(name)) {
-            receiver.accept(mount.path() + name, unversioned(mount.path() + name, reader));
+            receiver.accept(mount.path() + name, lazyKvV1Secret(mount.path() + name, reader));
           }
         }
       }
     }
   }
 
-  private LazyContent<KvSecret> unversioned(String path, EntryReader entry) {
+  private LazyContent<KvSecret> lazyKvV1Secret(String path, EntryReader entry) {
     LazyContent<byte[]> data = namespace.content(entry);
     return () -> new KvSecret(path, StoredJson.parse(path, data.read()));
   }
@@ -234,16 +235,16 @@ public record KvSecrets(Namespace namespace) {
    */
   public LazyContent<KvSecret> find(String path, Optional<Long> version)
       throws IOException, InterruptedException {
-    KvMount mount = mountOf(path);
+    KvMount mount = requireKvMount(path);
     String name = path.substring(mount.path().length());
     List<LazyContent<KvSecret>> found = new ArrayList<>();
     if (mount.isVersioned()) {
-      new KvVersions(namespace, mount)
+      new KvVersionReader(namespace, mount)
           .readNamed(
               List.of(name),
               (metadata, _) ->
                   metadata.name().equals(name)
-                      ? Optional.of(readableVersion(path, metadata, version))
+                      ? Optional.of(requireReadableVersion(path, metadata, version))
                       : Optional.empty(),
               (_, secret) -> found.add(secret));
     } else if (version.isPresent()) {
@@ -252,24 +253,24 @@ public record KvSecrets(Namespace namespace) {
     } else {
       try (EntryReader reader = namespace.openSnapshotReader()) {
         if (reader.find(mount.dataStoragePrefix() + name)) {
-          found.add(unversioned(path, reader));
+          found.add(lazyKvV1Secret(path, reader));
         }
       }
     }
     if (found.isEmpty()) {
       requireComplete(mount);
-      throw notFound(path);
+      throw notFoundError(path);
     }
     return found.getFirst();
   }
 
-  private static long readableVersion(String path, KvMetadata metadata, Optional<Long> version)
-      throws IOException {
-    Optional<String> reason = whyUnreadable(path, metadata, version);
+  private static long requireReadableVersion(
+      String path, KvMetadata metadata, Optional<Long> version) throws IOException {
+    Optional<String> reason = unreadableVersionMessage(path, metadata, version);
     if (reason.isPresent()) {
       throw new MissingFromSnapshotException(reason.get());
     }
-    return metadata.numberOf(version);
+    return metadata.resolveVersionNumber(version);
   }
 
   /**
@@ -278,9 +279,9 @@ public record KvSecrets(Namespace namespace) {
    *
    * @param version the requested version, or empty for the newest
    */
-  public static Optional<String> whyUnreadable(
+  public static Optional<String> unreadableVersionMessage(
       String path, KvMetadata metadata, Optional<Long> version) {
-    long number = metadata.numberOf(version);
+    long number = metadata.resolveVersionNumber(version);
     if (metadata.undestroyedVersions().contains(number)) {
       return Optional.empty();
     }
@@ -295,15 +296,15 @@ public record KvSecrets(Namespace namespace) {
                 number,
                 path,
                 metadata.undestroyedVersions(),
-                metadata.describe(number).isPresent()
+                metadata.apiMetadataOf(number).isPresent()
                     ? " Version " + number + " was destroyed before the snapshot was taken."
                     : ""));
   }
 
-  private KvMount mountOf(String path) throws IOException {
+  private KvMount requireKvMount(String path) throws IOException {
     Optional<Mount> engine = namespace.mountOf(path);
     if (engine.isEmpty()) {
-      throw notFound(path);
+      throw notFoundError(path);
     }
     return KvMount.of(engine.get(), namespace)
         .orElseThrow(() ->
@@ -312,7 +313,7 @@ public record KvSecrets(Namespace namespace) {
                     .formatted(engine.get().path(), engine.get().type())));
   }
 
-  private ExplainedException notFound(String path) throws IOException {
+  private ExplainedException notFoundError(String path) throws IOException {
     requireNoneMistyped(List.of(path));
     return new MissingFromSnapshotException(notFoundMessage(path));
   }
@@ -326,34 +327,34 @@ public record KvSecrets(Namespace namespace) {
    * Confirms that secrets which a lookup didn't find are really missing from the snapshot. Fails if
    * the engine was being upgraded to KV v2, or if a path looks like a mistake for one that exists.
    */
-  public void confirmAbsent(Mount engine, Collection<String> paths) throws IOException {
-    requireUpgraded(mountOf(engine.path()));
+  public void requireTrulyAbsent(Mount engine, Collection<String> paths) throws IOException {
+    requireNotMidUpgrade(requireKvMount(engine.path()));
     requireNoneMistyped(paths);
   }
 
   private void requireNoneMistyped(Collection<String> paths) throws IOException {
-    Map<String, String> mistakes = new HashMap<>();
+    Map<String, String> messagesByIntendedPath = new HashMap<>();
     for (String path : paths) {
       // Check for the API's form of the path, with data/ or metadata/, which people copy from
       // policies and logs.
-      String withoutData = path.replaceFirst("/(data|metadata)/", "/");
-      if (!withoutData.equals(path)) {
-        mistakes.put(
-            withoutData,
+      String pathWithoutApiSegment = path.replaceFirst("/(data|metadata)/", "/");
+      if (!pathWithoutApiSegment.equals(path)) {
+        messagesByIntendedPath.put(
+            pathWithoutApiSegment,
             ("%s isn't in this snapshot, but %s is. Specify the path without 'data/' or"
                     + " 'metadata/'.")
-                .formatted(path, withoutData));
+                .formatted(path, pathWithoutApiSegment));
       }
       String prefix = path.endsWith("/") ? path : path + "/";
-      mistakes.put(prefix, folderNotSecretMessage(path));
+      messagesByIntendedPath.put(prefix, prefixNotSecretMessage(path));
     }
     List<String> found = new ArrayList<>();
     listReadable(
         "",
         secret -> {
           for (String path : PathPrefixes.selfAndParents(secret.path())) {
-            if (found.isEmpty() && mistakes.containsKey(path)) {
-              found.add(mistakes.get(path));
+            if (found.isEmpty() && messagesByIntendedPath.containsKey(path)) {
+              found.add(messagesByIntendedPath.get(path));
             }
           }
         });
@@ -362,7 +363,7 @@ public record KvSecrets(Namespace namespace) {
     }
   }
 
-  private String folderNotSecretMessage(String path) {
+  private String prefixNotSecretMessage(String path) {
     return "%s is a path that contains secrets, not a secret itself. List its secrets with 'kv list'. To recover all of them, end the path with a slash."
         .formatted(path);
   }

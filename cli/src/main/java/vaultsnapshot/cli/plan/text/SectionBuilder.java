@@ -38,7 +38,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * Sorts a plan's changes and skipped items into sections. Each change appears once, in the section
  * for its greatest risk.
  */
-record Sections(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hints) {
+record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hintsByPath) {
 
   /**
    * The most reasons for skipping that get a section of their own, in each category of skipped
@@ -47,7 +47,7 @@ record Sections(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hi
   private static final int MAX_SHARED_REASONS = 3;
 
   /** The notes that a replacement's comparison with the current item would repeat. */
-  private static final Set<Note.Code> PART_OF_COMPARISON =
+  private static final Set<Note.Code> CODES_SHOWN_IN_DIFF =
       Set.of(SideEffect.LOSES_POLICIES, SideEffect.JOINS_GROUPS, SideEffect.REGAINS_SUBGROUPS);
 
   private enum Risk {
@@ -58,7 +58,7 @@ record Sections(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hi
     NONE
   }
 
-  Sections(PlanReport report, OutputMode outputMode) {
+  SectionBuilder(PlanReport report, OutputMode outputMode) {
     this(
         report,
         outputMode,
@@ -69,71 +69,71 @@ record Sections(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hi
                     hint -> hint.item().orElseThrow(), hint -> hint, (first, _) -> first)));
   }
 
-  List<Section> ofPlan(Predicate<FullPath> isShown) {
+  List<Section> planSections(Predicate<FullPath> isShown) {
     Map<Risk, List<Row>> rows =
         report.plan().changes().stream()
             .filter(change -> isShown.test(change.path()))
             .collect(
                 Collectors.groupingBy(
                     this::riskOf, Collectors.mapping(this::row, Collectors.toList())));
-    List<Skip> skipped =
+    List<Skip> skippedItems =
         report.plan().skipped().stream().filter(skip -> isShown.test(skip.path())).toList();
-    List<Section> all = new ArrayList<>();
-    all.add(
+    List<Section> sections = new ArrayList<>();
+    sections.add(
         new Section("Irreversible changes", true, rows.getOrDefault(Risk.IRREVERSIBLE, List.of())));
-    all.add(
+    sections.add(
         new Section(
             "Irreversible without the backup",
             true,
             rows.getOrDefault(Risk.NEEDS_BACKUP, List.of())));
-    all.add(
+    sections.add(
         new Section(
             "Written " + Times.describeOutside(report.window()) + ", but will be reverted too",
             true,
             rows.getOrDefault(Risk.OUTSIDE, List.of())));
-    all.add(new Section("Access changes", true, rows.getOrDefault(Risk.ACCESS, List.of())));
-    all.addAll(ofSkips(skipped.stream().filter(Skip::isFailure).toList()));
-    all.add(
+    sections.add(new Section("Access changes", true, rows.getOrDefault(Risk.ACCESS, List.of())));
+    sections.addAll(skipSections(skippedItems.stream().filter(Skip::isFailure).toList()));
+    sections.add(
         new Section(
             rows.size() > 1 ? "Other changes" : "Changes",
             false,
             rows.getOrDefault(Risk.NONE, List.of())));
-    all.addAll(ofSkips(skipped.stream().filter(skip -> !skip.isFailure()).toList()));
-    all.addAll(ofExcluded());
-    all.removeIf(section -> section.rows().isEmpty());
-    return all;
+    sections.addAll(skipSections(skippedItems.stream().filter(skip -> !skip.isFailure()).toList()));
+    sections.addAll(excludedSections());
+    sections.removeIf(section -> section.rows().isEmpty());
+    return sections;
   }
 
-  List<Section> ofSkips(List<Skip> skipped) {
-    return skipped.stream()
+  List<Section> skipSections(List<Skip> skippedItems) {
+    return skippedItems.stream()
         .collect(Collectors.groupingBy(Skip::category, TreeMap::new, Collectors.toList()))
         .values()
         .stream()
         .flatMap(skips ->
             switch (skips.getFirst().category()) {
-              case ABSENT -> Stream.of(ofAbsent(skips));
-              case ADDED -> ofAdded(skips).stream();
-              default -> byReason(skips).stream();
+              case ABSENT -> Stream.of(absentSection(skips));
+              case ADDED -> addedSections(skips).stream();
+              default -> sectionsByReason(skips).stream();
             })
         .toList();
   }
 
-  private List<Section> ofAdded(List<Skip> skips) {
-    VaultCommands vault = new VaultCommands(report.cluster().address());
-    List<Row> restrictions = new ArrayList<>();
-    List<Skip> others = new ArrayList<>();
+  private List<Section> addedSections(List<Skip> skips) {
+    VaultCommands vaultCommands = new VaultCommands(report.cluster().address());
+    List<Row> restrictionRows = new ArrayList<>();
+    List<Skip> otherSkips = new ArrayList<>();
     for (Skip skip : skips) {
       Restriction.ofPath(skip.path().text())
-          .map(kind -> row(skip, () -> List.of(kind.advice(skip.path(), vault))))
-          .ifPresentOrElse(restrictions::add, () -> others.add(skip));
+          .map(kind -> row(skip, () -> List.of(kind.advice(skip.path(), vaultCommands))))
+          .ifPresentOrElse(restrictionRows::add, () -> otherSkips.add(skip));
     }
 
     List<Section> sections = new ArrayList<>();
-    if (!restrictions.isEmpty()) {
-      sections.add(new Section("Added and kept, but can block clients", true, restrictions));
+    if (!restrictionRows.isEmpty()) {
+      sections.add(new Section("Added and kept, but can block clients", true, restrictionRows));
     }
-    if (!others.isEmpty()) {
-      sections.addAll(byReason(others));
+    if (!otherSkips.isEmpty()) {
+      sections.addAll(sectionsByReason(otherSkips));
     }
     return sections;
   }
@@ -143,7 +143,7 @@ record Sections(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hi
    * explanations, because a search of older snapshots may still find them. These paths are the
    * user's own input, so anything that looks like a token or key is masked.
    */
-  private Section ofAbsent(List<Skip> skips) {
+  private Section absentSection(List<Skip> skips) {
     return new Section(
         title(Category.ABSENT),
         true,
@@ -158,12 +158,12 @@ record Sections(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hi
    * Returns the sections for skipped items of one category. Items that are skipped for the same
    * reason get a section of their own, which states the reason once.
    */
-  private List<Section> byReason(List<Skip> skips) {
+  private List<Section> sectionsByReason(List<Skip> skips) {
     String title = title(skips.getFirst().category());
     boolean isRisky = skips.getFirst().isFailure();
     // Group the items by their messages. The messages are rendered with an empty list of paths, so
     // that they don't differ merely by the path in their suggested commands.
-    Map<List<String>, List<Skip>> alike =
+    Map<List<String>, List<Skip>> skipsByMessages =
         skips.stream()
             .collect(
                 Collectors.groupingBy(
@@ -173,21 +173,21 @@ record Sections(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hi
                             .toList(),
                     LinkedHashMap::new,
                     Collectors.toList()));
-    alike.remove(List.<String>of());
+    skipsByMessages.remove(List.<String>of());
     List<List<Skip>> groups =
-        alike.values().stream()
+        skipsByMessages.values().stream()
             .filter(group -> group.size() > 1)
             .sorted(Comparator.comparingInt(group -> -group.size()))
             .limit(MAX_SHARED_REASONS)
             .toList();
-    Set<Skip> grouped = groups.stream().flatMap(List::stream).collect(Collectors.toSet());
+    Set<Skip> groupedSkips = groups.stream().flatMap(List::stream).collect(Collectors.toSet());
     List<Section> sections = new ArrayList<>();
     sections.add(
         new Section(
             title,
             isRisky,
             skips.stream()
-                .filter(skip -> !grouped.contains(skip))
+                .filter(skip -> !groupedSkips.contains(skip))
                 .map(skip -> row(skip, () -> notesOf(skip, List.of(skip.path()))))
                 .toList()));
     for (List<Skip> group : groups) {
@@ -201,21 +201,23 @@ record Sections(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hi
                   .toList()));
     }
     sections.removeIf(section -> section.rows().isEmpty());
-    return sections.stream().map(this::condensed).toList();
+    return sections.stream().map(this::condenseIfCompact).toList();
   }
 
-  private Section condensed(Section section) {
+  private Section condenseIfCompact(Section section) {
     return outputMode.joinsRelatedLines() ? section.condensed(outputMode) : section;
   }
 
-  List<Section> ofExcluded() {
+  List<Section> excludedSections() {
     List<Row> rows =
-        report.excluded().stream()
+        report.excludedPaths().stream()
             .map(path ->
                 new Row(
                     Marker.UNTOUCHED, relativePath(path), false, List.of(), List.of(), List::of))
             .toList();
-    return rows.isEmpty() ? List.of() : List.of(condensed(new Section("Excluded", false, rows)));
+    return rows.isEmpty()
+        ? List.of()
+        : List.of(condenseIfCompact(new Section("Excluded", false, rows)));
   }
 
   private String title(Category category) {
@@ -233,8 +235,9 @@ record Sections(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hi
   }
 
   private Risk riskOf(PlannedChange change) {
-    if (change.losesDataForGood()) {
-      return report.takesBackup() && change.sideEffects().noneMatch(SideEffect::outlastsRevert)
+    if (change.losesDataPermanently()) {
+      return report.takesBackup()
+              && change.sideEffects().noneMatch(SideEffect::causesLossDespiteRevert)
           ? Risk.NEEDS_BACKUP
           : Risk.IRREVERSIBLE;
     }
@@ -257,13 +260,13 @@ record Sections(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hi
         relativePath(change.path()),
         change.needsPause(),
         change.diffFromCurrent(),
-        Times.written(change.writeTimes().all(), report),
+        Times.formatWriteTimes(change.writeTimes().instants(), report),
         () -> notesOf(change),
-        sourceOf(change));
+        describeSourceVersion(change));
   }
 
   /** A plan that chose a version by date has only one change, so its notice is about this one. */
-  private String sourceOf(PlannedChange change) {
+  private String describeSourceVersion(PlannedChange change) {
     return Stream.concat(
             change.notes().stream(),
             report.plan().changes().size() == 1 ? report.plan().notices().stream() : Stream.empty())
@@ -274,38 +277,38 @@ record Sections(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hi
             "%s version %s (%s)"
                 .formatted(
                     change.hasNote(SideEffect.ONLY_FIELDS) ? "from" : "back to",
-                    SafeText.word(note.text(0)),
-                    Times.full(note.text(1))))
+                    SafeText.quote(note.valueAt(0)),
+                    Times.formatWithZone(note.valueAt(1))))
         .orElse("");
   }
 
   private List<String> notesOf(PlannedChange change) {
     List<String> notes = new ArrayList<>();
-    if (change.writeTimes().areOutsideWindow() && change.losesDataForGood()) {
+    if (change.writeTimes().areOutsideWindow() && change.losesDataPermanently()) {
       notes.add(Times.describeOutside(report.window()));
     }
     if (change.writeTimes().arePartlyOutsideWindow(report.window())) {
       notes.add("also reverts what was written " + Times.describeOutside(report.window()));
     }
-    if (change.accessChange().isPresent() && change.losesDataForGood()) {
+    if (change.accessChange().isPresent() && change.losesDataPermanently()) {
       notes.add("access change");
     }
     for (Note note : change.notes()) {
       boolean isRepeated =
           note.is(SideEffect.FROM_LIVE_VERSION)
               || (!change.diffFromReplacedItem().isEmpty()
-                  && PART_OF_COMPARISON.contains(note.code()));
+                  && CODES_SHOWN_IN_DIFF.contains(note.code()));
       boolean isHarmless = note.is(SideEffect.LOSES_VALUE) && change.onlyAddsFields();
       if (!isRepeated && !isHarmless) {
-        notes.add(new NoteRenderer(report, change.path(), withoutHeaderDate(note)).inRow());
+        notes.add(new NoteRenderer(report, change.path(), withoutHeaderDate(note)).rowText());
       }
     }
     change
         .accessChange()
-        .ifPresent(
-            access -> notes.addAll(AccessTexts.describe(change.path(), access, true, outputMode)));
+        .ifPresent(accessChange ->
+            notes.addAll(AccessTexts.describe(change.path(), accessChange, true, outputMode)));
     hintFor(change.path())
-        .filter(hint -> hint.policy().isEmpty())
+        .filter(hint -> hint.policyDiff().isEmpty())
         .map(Hint::text)
         .ifPresent(notes::add);
     return notes;
@@ -317,13 +320,13 @@ record Sections(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hi
         || report.snapshots().isEmpty()) {
       return note;
     }
-    Instant day = report.snapshots().getFirst().takenAt();
+    Instant headerTime = report.snapshots().getFirst().takenAt();
     return SideEffect.REVERTS_WRITES.noteWithValues(
-        note.values().stream().map(value -> Times.withoutDate(value, day)).toList());
+        note.values().stream().map(value -> Times.withoutDate(value, headerTime)).toList());
   }
 
   private Optional<Hint> hintFor(FullPath path) {
-    return Optional.ofNullable(hints.get(path));
+    return Optional.ofNullable(hintsByPath.get(path));
   }
 
   private Row row(Skip skip, Supplier<List<String>> notes) {
@@ -332,28 +335,32 @@ record Sections(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hi
         skip.isFailure() ? Marker.FAILURE : Marker.UNTOUCHED,
         relativePath(skip.path()),
         false,
-        Stream.concat(skip.fields().stream(), hint.flatMap(Hint::policy).stream()).toList(),
+        Stream.concat(skip.fields().stream(), hint.flatMap(Hint::policyDiff).stream()).toList(),
         List.of(),
         () -> Stream.concat(notes.get().stream(), hint.map(Hint::text).stream()).toList());
   }
 
-  private List<String> notesOf(Skip skip, List<FullPath> peers) {
+  private List<String> notesOf(Skip skip, List<FullPath> itemsSharingMessage) {
     List<NoteRenderer> reasons =
         skip.reasons().stream()
             // Omit these two reasons, because the section's heading already states them.
             .filter(note -> !note.is(IntendedOmission.ADDED) && !note.is(IntendedOmission.DIFFERS))
             .map(note ->
                 new NoteRenderer(
-                    report.operation(), report.suggestions(), skip.path(), peers, note))
+                    report.operation(),
+                    report.suggestions(),
+                    skip.path(),
+                    itemsSharingMessage,
+                    note))
             .toList();
-    List<String> notes = new ArrayList<>(reasons.stream().map(NoteRenderer::inRow).toList());
+    List<String> notes = new ArrayList<>(reasons.stream().map(NoteRenderer::rowText).toList());
     notes.addAll(MergeSkipTexts.remedies(reasons, outputMode));
     // The user must first fix what blocks the mount, for example by registering a plugin or moving
     // another mount. Suggest repeating the command afterwards.
-    if (skip.blocksMount()) {
+    if (skip.mountNeedsManualStep()) {
       report
           .suggestions()
-          .command(SuggestedCommand::withFlags)
+          .renderDerivedCommand(SuggestedCommand::withAddedFlags)
           .ifPresent(command -> notes.add("Then run:" + command));
     }
     return notes;
