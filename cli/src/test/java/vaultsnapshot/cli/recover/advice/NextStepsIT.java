@@ -94,6 +94,17 @@ final class NextStepsIT {
   }
 
   @Test
+  void longSearchNamesOnlyTheIntervalOfTheChange() {
+    // Another test may have repaired the policy.
+    setup.policy(POLICIES.getFirst(), "# broken");
+
+    Result result = cluster.atPrompt("recover sys/policies/acl/" + POLICIES.getFirst(), "y", "q");
+
+    assertThat(unwrapped(result.output()))
+        .containsPattern("between (\\S+ )?%s and (\\S+ )?%s".formatted(clock(4), clock(3)));
+  }
+
+  @Test
   void historySuggestsTheOnlyIntervalWithSomethingToRevert() {
     String screen = cluster.script("diff --since 90m").assertExitCode(0).output();
 
