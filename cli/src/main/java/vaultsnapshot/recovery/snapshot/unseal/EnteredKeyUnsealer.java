@@ -50,7 +50,7 @@ final class EnteredKeyUnsealer implements AutoCloseable {
     OpenSnapshot openSnapshot =
         snapshot.seal().isShamir()
             ? dialog.ask(
-                KeyRequest.unsealKeys(owner, snapshot.unsealThreshold())
+                KeyRequest.unsealKeys(owner, snapshot.requiredKeyCount())
                     .withSubject(snapshot.location(), snapshot.takenAt()),
                 snapshot::unseal)
             : unsealStatic(snapshot, owner);
