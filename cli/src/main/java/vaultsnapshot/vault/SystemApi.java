@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.VaultSettings;
-import vaultsnapshot.core.secret.Pem;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.discovery.NodeStatusReader;
@@ -111,7 +110,9 @@ public record SystemApi(RequestSender sender) {
   public void join(URI newNode, URI leader) throws IOException, InterruptedException {
     VaultSettings settings = sender.settings();
     Optional<Secret> key =
-        settings.clientCertificate().map(clientCertificate -> Pem.encode(clientCertificate.key()));
+        settings
+            .clientCertificate()
+            .map(clientCertificate -> PemEncoder.encode(clientCertificate.key()));
     JsonObject body =
         Json.of(
             "leader_api_addr", leader.toString(),
@@ -127,7 +128,7 @@ public record SystemApi(RequestSender sender) {
   }
 
   private static Optional<String> toPem(List<X509Certificate> certificates) {
-    return certificates.stream().map(Pem::encode).reduce(String::concat);
+    return certificates.stream().map(PemEncoder::encode).reduce(String::concat);
   }
 
   /**

@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
-import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -149,25 +148,6 @@ public final class Pem {
     return Stream.concat(Stream.of(der, Pkcs8.wrapRsaKey(der)), Pkcs8.wrapEcKey(der).stream())
         .flatMap(
             pkcs8 -> KEY_ALGORITHMS.stream().flatMap(name -> tryDecodeKey(name, pkcs8).stream()));
-  }
-
-  public static String encode(X509Certificate certificate) {
-    try {
-      return encode("CERTIFICATE", certificate.getEncoded());
-    } catch (CertificateEncodingException impossible) {
-      throw new IllegalStateException("Can't encode a certificate", impossible);
-    }
-  }
-
-  /** Returns the private key in PEM (PKCS#8). */
-  public static Secret encode(PrivateKey key) {
-    return new Secret(encode("PRIVATE KEY", key.getEncoded()));
-  }
-
-  private static String encode(String blockLabel, byte[] der) {
-    Base64.Encoder encoder = Base64.getMimeEncoder(64, new byte[] {'\n'});
-    return "-----BEGIN %s-----\n%s\n-----END %s-----\n"
-        .formatted(blockLabel, encoder.encodeToString(der), blockLabel);
   }
 
   private static List<byte[]> decodeBlocks(String blockLabel, String pem) {

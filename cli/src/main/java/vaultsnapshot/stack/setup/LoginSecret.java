@@ -17,10 +17,10 @@ import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.secret.ClusterSecret;
 import vaultsnapshot.core.secret.Login;
-import vaultsnapshot.core.secret.Pem;
 import vaultsnapshot.core.secret.SecretStore;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.stack.AwsAccount;
+import vaultsnapshot.vault.PemEncoder;
 
 /**
  * The Secrets Manager secret with the function's Vault credentials.
@@ -56,7 +56,9 @@ record LoginSecret(AwsAccount account, String id) {
   }
 
   private static String caCertificatesPem(VaultSettings vaultSettings) {
-    return vaultSettings.caCertificates().stream().map(Pem::encode).collect(Collectors.joining());
+    return vaultSettings.caCertificates().stream()
+        .map(PemEncoder::encode)
+        .collect(Collectors.joining());
   }
 
   static void requireRoomForCaCertificates(VaultSettings vaultSettings)
