@@ -70,7 +70,7 @@ public record Receipt(
   /**
    * The cluster, as Vault describes it in {@code sys/health} and {@code sys/seal-status}.
    *
-   * @param name the value of {@code CLUSTER_NAME_PATTERN}
+   * @param name the value of {@code CLUSTER_NAME}
    * @param id Vault's {@code cluster_id}
    * @param activeNode the address of the node that sent the snapshot
    */

@@ -85,7 +85,7 @@ public record SharedPrefixCheck(SnapshotCatalog catalog) {
   }
 
   private List<ListedSnapshot> listSnapshotsToCheck() throws IOException, InterruptedException {
-    // Skip the backups taken before a restore: with a wrong CLUSTER_NAME_PATTERN, a restore stores
+    // Skip the backups taken before a restore: with a wrong CLUSTER_NAME, a restore stores
     // one snapshot of another cluster here.
     List<ListedSnapshot> snapshots =
         catalog.list().stream().filter(snapshot -> !snapshot.name().isPreRestoreBackup()).toList();

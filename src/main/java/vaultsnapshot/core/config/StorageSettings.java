@@ -66,8 +66,8 @@ public record StorageSettings(
   }
 
   /**
-   * Reads the settings as {@link #read} does, but doesn't require {@code CLUSTER_NAME_PATTERN}.
-   * This is for commands that write nothing to the bucket.
+   * Reads the settings as {@link #read} does, but doesn't require {@code CLUSTER_NAME}. This is for
+   * commands that write nothing to the bucket.
    */
   public static StorageSettings readWithOptionalCluster(Environment environment) {
     String bucket = environment.textOrReportMissing(BUCKET_VARIABLE, "the name of the S3 bucket");

@@ -6,7 +6,7 @@ import vaultsnapshot.core.text.RecordJson;
 /**
  * The result of an audit.
  *
- * @param cluster the name from {@code CLUSTER_NAME_PATTERN}
+ * @param cluster the name from {@code CLUSTER_NAME}
  * @param snapshots how many snapshots are stored
  * @param newProblems how many of the problems the last audit didn't report
  * @param readBack keys of the snapshots that were read back

@@ -10,7 +10,7 @@ import vaultsnapshot.core.text.RecordJson;
 /**
  * The age of the newest scheduled snapshot.
  *
- * @param cluster the name from {@code CLUSTER_NAME_PATTERN}
+ * @param cluster the name from {@code CLUSTER_NAME}
  * @param newest the newest scheduled snapshot; empty if the bucket contains none
  * @param now when the bucket was listed
  */

@@ -7,7 +7,7 @@ import vaultsnapshot.core.text.RecordJson;
 /**
  * The result of {@link SetupCheck}.
  *
- * @param cluster the name from {@code CLUSTER_NAME_PATTERN}
+ * @param cluster the name from {@code CLUSTER_NAME}
  * @param toolVersion the function's version
  */
 public record SetupReport(String cluster, String toolVersion, List<Check> checks) {

@@ -114,7 +114,7 @@ public final class ClusterChoice {
     }
     if (environment.text(BUCKET_VARIABLE).isPresent()) {
       isStackResolved = true;
-      // Don't warn if CLUSTER_NAME_PATTERN is set too: the user has then chosen this cluster's
+      // Don't warn if CLUSTER_NAME is set too: the user has then chosen this cluster's
       // bucket explicitly.
       if (option.isPresent() && variable.isEmpty()) {
         context.warn(
@@ -178,8 +178,8 @@ public final class ClusterChoice {
   }
 
   /**
-   * Returns a copy of the environment variables, with SNAPSHOT_BUCKET and CLUSTER_NAME_PATTERN set
-   * from {@code --cluster} and from the stack that {@link #resolveStack} found.
+   * Returns a copy of the environment variables, with SNAPSHOT_BUCKET and CLUSTER_NAME set from
+   * {@code --cluster} and from the stack that {@link #resolveStack} found.
    */
   public Map<String, String> variablesForReading(Map<String, String> variables) {
     Map<String, String> mergedVariables = new HashMap<>(variables);

@@ -70,8 +70,8 @@ final class RestoreTestRecorder {
   }
 
   /**
-   * Fails if the snapshot, {@code --cluster} and {@code CLUSTER_NAME_PATTERN} name different
-   * clusters, so that the test's result isn't recorded for the wrong cluster.
+   * Fails if the snapshot, {@code --cluster} and {@code CLUSTER_NAME} name different clusters, so
+   * that the test's result isn't recorded for the wrong cluster.
    */
   private static void requireOneCluster(
       CommandContext context, String snapshot, String catalogCluster) throws InvalidInputException {

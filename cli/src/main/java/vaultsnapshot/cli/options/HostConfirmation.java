@@ -18,7 +18,7 @@ public final class HostConfirmation {
    * @param confirmedHost the value of {@code --confirm}. If it is empty, the user is prompted
    * @param purpose the words that complete the prompt "To ..., type its host name"
    * @param alternativeName a name that is accepted in place of the host name, such as {@code
-   *     CLUSTER_NAME_PATTERN}
+   *     CLUSTER_NAME}
    */
   public static void require(
       CommandContext context,

@@ -17,8 +17,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * A plan with everything that its reader needs to know. The text and the JSON are both rendered
  * from it.
  *
- * @param clusterName the {@code CLUSTER_NAME_PATTERN} under which the cluster's backups are stored,
- *     if that is known for certain
+ * @param clusterName the {@code CLUSTER_NAME} under which the cluster's backups are stored, if that
+ *     is known for certain
  * @param snapshots the snapshot to recover from, and for {@code undo} also the snapshot after the
  *     incident, unless that is the running cluster
  * @param excludedPaths the paths that the user has excluded
@@ -98,8 +98,8 @@ public record PlanReport(
    */
   public record Cluster(String address, String id, String name, String namespace) {
     /**
-     * Returns the {@code CLUSTER_NAME_PATTERN} in a snapshot's S3 key, but only if the snapshot has
-     * this cluster's ID.
+     * Returns the {@code CLUSTER_NAME} in a snapshot's S3 key, but only if the snapshot has this
+     * cluster's ID.
      */
     public Optional<String> backupClusterNameOf(SnapshotWithFile storedSnapshot)
         throws IOException {

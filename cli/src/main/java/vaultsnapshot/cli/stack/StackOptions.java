@@ -95,7 +95,7 @@ final class StackOptions {
     return new ChosenStack(stack, Optional.of(environment));
   }
 
-  /** Finds the stack of the cluster in CLUSTER_NAME_PATTERN, or else the only stack. */
+  /** Finds the stack of the cluster in CLUSTER_NAME, or else the only stack. */
   ChosenStack findByClusterName(CommandContext context) throws IOException {
     return findForCluster(context, context.environment().text("CLUSTER_NAME"));
   }

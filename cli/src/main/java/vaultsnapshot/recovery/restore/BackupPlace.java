@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.restore.check.ClusterComparison;
 public enum BackupPlace {
   NONE,
   LOCAL_FILE,
-  /** The S3 bucket, under the prefix that {@code CLUSTER_NAME_PATTERN} names. */
+  /** The S3 bucket, under the prefix that {@code CLUSTER_NAME} names. */
   FOLDER;
 
   /**

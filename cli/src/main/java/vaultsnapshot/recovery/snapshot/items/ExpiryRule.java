@@ -30,8 +30,8 @@ interface ExpiryRule {
   }
 
   /**
-   * Returns a rule that uses the {@code parseCertificateExpiry} time of the certificate in this
-   * field, which is PEM or base64-encoded DER.
+   * Returns a rule that uses the {@code notAfter} time of the certificate in this field, which is
+   * PEM or base64-encoded DER.
    */
   static ExpiryRule ofCertificate(String field) {
     return fields -> Json.text(fields, field).flatMap(ExpiryRule::parseCertificateExpiry);

@@ -150,9 +150,7 @@ final class RecoverSecretsIT {
     assertThat(password(api, "lost/data/app")).isEqualTo("second");
   }
 
-  /**
-   * The variables of two clusters are mixed up: VAULT_ADDR and CLUSTER_NAME_PATTERN don't match.
-   */
+  /** The variables of two clusters are mixed up: VAULT_ADDR and CLUSTER_NAME don't match. */
   @Test
   void secretOfAnotherClusterIsAnnounced() {
     try (LocalCluster production = LocalCluster.start(1)) {
