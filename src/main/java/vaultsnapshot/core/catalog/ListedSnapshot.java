@@ -1,9 +1,7 @@
 package vaultsnapshot.core.catalog;
 
 import java.time.Instant;
-import java.util.Optional;
 import vaultsnapshot.core.event.EventReader;
-import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
 
 /**
@@ -17,22 +15,8 @@ public record ListedSnapshot(
     SnapshotName name, Instant storedAt, long sizeBytes, String storageClass, boolean hasReceipt) {
 
   /**
-   * Returns why the snapshot can't be read now, or nothing if it is readable. Sends an S3 request
-   * only if objects of its storage class can be archived.
-   */
-  public Optional<String> findUnreadableReason(SnapshotCatalog catalog)
-      throws BucketException, InterruptedException {
-    if (!BucketObject.mayBeArchived(storageClass)) {
-      return Optional.empty();
-    }
-    return catalog
-        .find(name)
-        .flatMap(bucketObject -> bucketObject.whyNotReadable(catalog.bucket().settings()));
-  }
-
-  /**
-   * Returns whether the snapshot is in an archive storage class, such as Glacier. It can still be
-   * readable: see {@link #findUnreadableReason}.
+   * Returns whether the snapshot is in an archive storage class, such as Glacier. It is still
+   * readable while a restored copy exists.
    */
   public boolean isArchived() {
     return BucketObject.ARCHIVE_STORAGE_CLASSES.contains(storageClass);

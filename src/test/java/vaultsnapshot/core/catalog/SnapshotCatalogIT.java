@@ -211,7 +211,6 @@ final class SnapshotCatalogIT {
     assertThat(listed)
         .extracting(one -> one.name().scheduledAt())
         .isSortedAccordingTo(Comparator.reverseOrder());
-    assertThat(catalog.selectTakenSince(first.plus(Duration.ofHours(15)), listed)).hasSize(10);
   }
 
   @Test

@@ -2,7 +2,6 @@ package vaultsnapshot.core.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -49,21 +48,6 @@ final class SnapshotLookupTest {
     bucket.header(name.key(), "x-amz-storage-class", "GLACIER");
     assertThat(catalog.find(name).map(BucketObject::isReadable)).contains(false);
     assertThat(catalog.list()).hasSize(1);
-  }
-
-  /** Lambda delivered the event of 02:00 six hours late. */
-  private void storeWithALateEvent() {
-    store("20261122T010000Z", "2026-11-22T01:00:04.7Z");
-    store("20261122T020000Z", "2026-11-22T08:00:04.7Z");
-    store("20261122T030000Z", "2026-11-22T03:00:04.7Z");
-  }
-
-  @Test
-  void sinceUsesTheTimeOfTheData() throws Exception {
-    storeWithALateEvent();
-    assertThat(catalog.selectTakenSince(Instant.parse("2026-11-22T05:00:00Z"), catalog.list()))
-        .extracting(listed -> listed.name().key())
-        .containsExactly("prod/20261122T020000Z.snap");
   }
 
   @Test

@@ -13,6 +13,7 @@ import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.ObjectMetadata;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.listing.MetadataReader;
 
 /** The snapshots that this program stored under a cluster's S3 prefix. They are listed once. */
 final class CatalogHistory implements SnapshotHistory {
@@ -55,7 +56,7 @@ final class CatalogHistory implements SnapshotHistory {
 
   @Override
   public Optional<String> whyNotReadable(Entry entry) throws IOException, InterruptedException {
-    return listingOf(entry).findUnreadableReason(connection.catalog());
+    return new MetadataReader(connection.catalog()).findUnreadableReason(listingOf(entry));
   }
 
   private ListedSnapshot listingOf(Entry entry) {

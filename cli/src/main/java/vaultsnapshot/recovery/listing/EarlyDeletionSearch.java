@@ -74,7 +74,8 @@ public record EarlyDeletionSearch(SnapshotCatalog catalog) {
           .forEach(name -> retentionBySnapshot.put(name, configuredRetention.get()));
       return retentionBySnapshot;
     }
-    Optional<RetentionDays> newestRetention = catalog.readNewestRetentionDays(listing);
+    Optional<RetentionDays> newestRetention =
+        new MetadataReader(catalog).readNewestRetentionDays(listing);
     // Read the retention settings from each deleted snapshot's own metadata, because any other
     // snapshot could be forged. The newest snapshot's settings can only lengthen the periods.
     ParallelCalls.run(calls -> {

@@ -50,7 +50,7 @@ public record SnapshotPageReader(
     SnapshotListing listing = catalog.readListing();
     List<ListedSnapshot> allSnapshots =
         since.isPresent()
-            ? catalog.selectTakenSince(since.get(), listing.snapshots())
+            ? new MetadataReader(catalog).selectTakenSince(since.get(), listing.snapshots())
             : listing.snapshots();
     List<ListedSnapshot> remainingSnapshots =
         pageStart.isPresent() ? startingAt(pageStart.get(), allSnapshots) : allSnapshots;
@@ -115,7 +115,7 @@ public record SnapshotPageReader(
   private RetentionSetting readSetting(SnapshotListing listing)
       throws IOException, InterruptedException {
     Task<RetentionSetting> readTask =
-        () -> RetentionSetting.of(catalog.readNewestRetentionDays(listing));
+        () -> RetentionSetting.of(new MetadataReader(catalog).readNewestRetentionDays(listing));
     return Task.runOrEmptyOnPermanentFailure(readTask).orElse(RetentionSetting.REFUSED);
   }
 

@@ -129,4 +129,14 @@ final class SnapshotChoiceTest {
         .readPage(Optional.empty(), Optional.empty(), 20)
         .entries();
   }
+
+  @Test
+  void sinceUsesTheTimeOfTheData() throws Exception {
+    storeWithALateEvent();
+    assertThat(
+            new MetadataReader(catalog)
+                .selectTakenSince(Instant.parse("2026-11-22T05:00:00Z"), catalog.list()))
+        .extracting(listed -> listed.name().key())
+        .containsExactly("prod/20261122T020000Z.snap");
+  }
 }

@@ -1,0 +1,74 @@
+package vaultsnapshot.recovery.listing;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.ObjectMetadata;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.catalog.SnapshotListing;
+import vaultsnapshot.core.config.RetentionDays;
+import vaultsnapshot.core.event.EventReader;
+import vaultsnapshot.core.s3.BucketException;
+import vaultsnapshot.core.s3.BucketObject;
+
+/** Reads from snapshots' S3 metadata what a listing of the bucket doesn't show. */
+public record MetadataReader(SnapshotCatalog catalog) {
+  /**
+   * Returns the retention settings in the newest scheduled snapshot's metadata, because the CLI
+   * doesn't know the stack parameter RetentionDays.
+   */
+  public Optional<RetentionDays> readNewestRetentionDays(SnapshotListing listing)
+      throws IOException, InterruptedException {
+    return listing.snapshots().isEmpty()
+        ? Optional.empty()
+        : catalog
+            .find(listing.scheduledOrElseManual().getFirst().name())
+            .flatMap(ObjectMetadata::retentionDays);
+  }
+
+  /**
+   * Returns the snapshots in {@code allSnapshots} that were taken at or after {@code time}. That
+   * includes one whose metadata S3 refuses, unless the listing proves that it is older.
+   */
+  public List<ListedSnapshot> selectTakenSince(Instant time, List<ListedSnapshot> allSnapshots)
+      throws BucketException, InterruptedException {
+    List<ListedSnapshot> snapshots = new ArrayList<>();
+    for (ListedSnapshot listed : allSnapshots) {
+      Instant timeInName = listed.name().scheduledAt();
+      boolean mayBeLate = !timeInName.plus(EventReader.MAX_EVENT_AGE).isBefore(time);
+      if (!timeInName.isBefore(time) || (mayBeLate && !wasTakenBefore(listed, time))) {
+        snapshots.add(listed);
+      }
+    }
+    return snapshots;
+  }
+
+  private boolean wasTakenBefore(ListedSnapshot listed, Instant time)
+      throws BucketException, InterruptedException {
+    try {
+      return catalog.readTakenAt(listed.name()).isBefore(time);
+    } catch (BucketException failure) {
+      if (!failure.isPermanentDenial()) {
+        throw failure;
+      }
+      return listed.wasCertainlyTakenBefore(time);
+    }
+  }
+
+  /**
+   * Returns why a snapshot can't be read now, or nothing if it is readable. Sends an S3 request
+   * only if objects of its storage class can be archived.
+   */
+  public Optional<String> findUnreadableReason(ListedSnapshot listed)
+      throws BucketException, InterruptedException {
+    if (!BucketObject.mayBeArchived(listed.storageClass())) {
+      return Optional.empty();
+    }
+    return catalog
+        .find(listed.name())
+        .flatMap(bucketObject -> bucketObject.whyNotReadable(catalog.bucket().settings()));
+  }
+}
