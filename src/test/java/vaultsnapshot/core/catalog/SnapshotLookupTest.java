@@ -75,8 +75,4 @@ final class SnapshotLookupTest {
           Map.of("cluster-id", cluster, "active-node", "https://" + cluster));
     }
   }
-
-  private void store(String stamp, String takenAt) {
-    bucket.put("prod/" + stamp + ".snap", CONTENT, Map.of("taken-at", takenAt));
-  }
 }
