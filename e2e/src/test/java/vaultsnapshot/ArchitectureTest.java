@@ -263,11 +263,11 @@ final class ArchitectureTest {
             .map(JavaClass::getSimpleName)
             .collect(Collectors.toSet());
 
-    // These open only snapshots that they have just taken or written. MergeSourceCheck repeats
+    // These open only snapshots that they have just taken or written. MergeTrustCheck repeats
     // the comparison of keys, with the snapshot that is merged into.
     assertThat(callers)
         .containsExactlyInAnyOrder(
-            "MergeSourceCheck",
+            "MergeTrustCheck",
             "MergeVerification",
             "PauseRunner",
             "PausedRestore",
@@ -316,7 +316,7 @@ final class ArchitectureTest {
             "Failures",
             "LiveSecret",
             "MissingAwsCredentials",
-            "RestoredMount",
+            "RestoredMountCheck",
             "S3ErrorHints",
             "S3ErrorMapper",
             "SecretStore");

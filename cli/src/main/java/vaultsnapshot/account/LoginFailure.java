@@ -64,7 +64,7 @@ final class LoginFailure {
         chain.name(),
         "failed to provide credentials: %s. %s"
             .formatted(
-                describeCause(chain.last().source(), causes.getLast()),
+                describeCause(chain.lastProfile().source(), causes.getLast()),
                 connectionAdvice(failure).orElse(profileAdvice(chain, causes))));
   }
 
@@ -130,8 +130,8 @@ final class LoginFailure {
   }
 
   private static Optional<String> loginAdvice(ProfileChain chain) {
-    String name = chain.last().profile();
-    return switch (chain.last().source()) {
+    String name = chain.lastProfile().profile();
+    return switch (chain.lastProfile().source()) {
       case IDENTITY_CENTER -> Optional.of("To log in, run: aws sso login" + profileOption(name));
       case CONSOLE_LOGIN -> Optional.of("To log in, run: aws login" + profileOption(name));
       case PROCESS ->

@@ -63,7 +63,7 @@ record ProfileChain(String name, List<Link> links) {
    * Returns the last profile in the chain, which provides the initial credentials and is the
    * profile that the user logs in to.
    */
-  Link last() {
+  Link lastProfile() {
     return links.isEmpty() ? first() : links.getLast();
   }
 

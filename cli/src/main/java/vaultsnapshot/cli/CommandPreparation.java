@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
-import vaultsnapshot.cli.advice.TypedLine;
+import vaultsnapshot.cli.advice.RawCommandLine;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.Trait;
 import vaultsnapshot.cli.help.ArgumentErrorText;
@@ -46,7 +46,7 @@ record CommandPreparation(CommandContext context, ParseResult parseResult) {
   }
 
   static boolean mayChangeCluster(CommandLine command) {
-    return !Trait.CHANGES_NO_CLUSTER.isDeclaredBy(command.getCommandSpec());
+    return !Trait.LEAVES_CLUSTER_UNCHANGED.isDeclaredBy(command.getCommandSpec());
   }
 
   /**
@@ -71,7 +71,8 @@ record CommandPreparation(CommandContext context, ParseResult parseResult) {
   }
 
   private void refuseMisreadOptions() {
-    MisreadOptions options = new MisreadOptions(TypedLine.of(command().getCommandSpec()), context);
+    MisreadOptions options =
+        new MisreadOptions(RawCommandLine.of(command().getCommandSpec()), context);
     boolean onlyPrintsHelp =
         parseResult.asCommandLineList().stream()
             .anyMatch(level -> level.isUsageHelpRequested() || level.isVersionHelpRequested());

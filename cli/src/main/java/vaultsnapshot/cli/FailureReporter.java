@@ -10,12 +10,12 @@ import java.util.function.Consumer;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 import vaultsnapshot.account.CaBundle;
-import vaultsnapshot.cli.advice.TypedLine;
+import vaultsnapshot.cli.advice.RawCommandLine;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.cli.help.ArgumentErrorText;
 import vaultsnapshot.cli.help.MisreadOptions;
-import vaultsnapshot.cli.selection.SplitTimes;
+import vaultsnapshot.cli.selection.UnquotedTimes;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.errors.Failures;
@@ -40,10 +40,10 @@ record FailureReporter(CommandContext context, Consumer<String> onFailure) {
     if (!(failure instanceof UnmatchedArgumentException)) {
       return Optional.empty();
     }
-    TypedLine line = TypedLine.of(failure.getCommandLine().getCommandSpec());
+    RawCommandLine line = RawCommandLine.of(failure.getCommandLine().getCommandSpec());
     return new MisreadOptions(line, context)
         .findErrorMessage()
-        .or(() -> SplitTimes.findRefusalMessage(line, context));
+        .or(() -> UnquotedTimes.findRefusalMessage(line, context));
   }
 
   int reportFailure(Exception failure) {

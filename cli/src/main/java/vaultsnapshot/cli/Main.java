@@ -48,7 +48,7 @@ public final class Main {
             .with(
                 isTerminal
                     ? Layout.Streams.ofTerminal(System.getenv())
-                    : Layout.Streams.ofScript());
+                    : Layout.Streams.ofNonTerminal());
     int exitCode = InterruptHandler.run(() -> new Commands(context).run(arguments));
     // Fail if standard output couldn't be written. On a full disk, a truncated secret would
     // otherwise look like a success.

@@ -122,7 +122,7 @@ public record BackupStack(
    * Returns whether the stack is known to come from another template. A stack without parameters
    * must have been deployed to count, because ours has none until its first change set runs.
    */
-  public boolean isForeign() {
+  public boolean isFromOtherTemplate() {
     return !usesOurTemplate()
         && (!parameters.isEmpty() || state.matches("(CREATE|UPDATE|IMPORT).*_COMPLETE"));
   }
@@ -133,7 +133,7 @@ public record BackupStack(
 
   /** Fails if the stack's creation hasn't succeeded, or if its template is too old or not ours. */
   public void requireUsable() throws ExplainedException {
-    if (backupFunctionName().isEmpty() && isForeign()) {
+    if (backupFunctionName().isEmpty() && isFromOtherTemplate()) {
       throw new ExplainedException(
           "The stack %s belongs to another application. Check the stack's name, the Region and your AWS profile."
               .formatted(name));

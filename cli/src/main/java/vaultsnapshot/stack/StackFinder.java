@@ -36,7 +36,7 @@ public record StackFinder(
     if (Files.exists(file)) {
       for (SamEnvironment environment : SamEnvironment.read(file).allEnvironments()) {
         try {
-          if (environment.isSetUp() && environment.namesDeployment()) {
+          if (environment.isSetUp() && environment.namesStackOrCluster()) {
             clusterEnvironments.add(environment);
           }
         } catch (InvalidInputException problem) {
@@ -159,7 +159,7 @@ public record StackFinder(
   }
 
   private BackupStack searchRegion(Optional<String> cluster) throws ExplainedException {
-    AwsAccount account = AwsAccount.ofShell(profileChoice);
+    AwsAccount account = AwsAccount.fromOptionsOrShell(profileChoice);
     List<BackupStack> regionStacks = BackupStack.findAll(account);
     List<BackupStack> matches =
         regionStacks.stream()

@@ -64,7 +64,7 @@ public record DataApi(
   /** Returns the API at {@code address}, which must be trusted. */
   public static DataApi of(VaultClient vault, URI address, Secret token, String namespace) {
     return new DataApi(
-        vault.sender(), address, VaultToken.given(token), namespace, DEFAULT_TIMEOUT);
+        vault.sender(), address, VaultToken.fromUser(token), namespace, DEFAULT_TIMEOUT);
   }
 
   /** Returns a copy whose paths are relative to the namespace {@code newNamespace}. */

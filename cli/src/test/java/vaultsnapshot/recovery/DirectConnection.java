@@ -41,7 +41,9 @@ record DirectConnection(LocalCluster cluster, VaultClient client, Path temporary
   @Override
   public VaultSession logIn() throws IOException, InterruptedException {
     return new VaultSession(
-        client, client.findActiveNode(), VaultToken.given(new Secret(cluster.keys().rootToken())));
+        client,
+        client.findActiveNode(),
+        VaultToken.fromUser(new Secret(cluster.keys().rootToken())));
   }
 
   @Override

@@ -22,15 +22,15 @@ import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.pause.PauseRunner;
-import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.PlannedRecover;
-import vaultsnapshot.recovery.recover.SnapshotChoice;
+import vaultsnapshot.recovery.recover.SearchContext;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.Selection;
-import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.PackedArchive;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -66,7 +66,8 @@ final class PlanAndApplyIT {
 
   @Test
   void recoverWritesItsPlan() throws Exception {
-    Selection paths = Selection.of(List.of(WantedPath.of("auth/web/"), WantedPath.of("kv/web")));
+    Selection paths =
+        Selection.of(List.of(RequestedPath.of("auth/web/"), RequestedPath.of("kv/web")));
     RecoveryRequest request =
         new RecoveryRequest(
             DataApi.of(connection.logIn(), ""),
@@ -75,14 +76,14 @@ final class PlanAndApplyIT {
             Selection.of(List.of()),
             Optional.empty(),
             Set.of(),
-            SecretChoice.NONE);
+            SecretChoice.WHOLE_VALUE);
     try (OpenSnapshot before = snapshotBeforeLosing("web");
         CurrentClusterReader reader = new CurrentClusterReader(connection)) {
       PlannedRecover.Inputs inputs =
-          new PlannedRecover.Inputs(before, reader, new SnapshotChoice(true, Set.of()), listener);
+          new PlannedRecover.Inputs(before, reader, new SearchContext(true, Set.of()), listener);
 
       assertRecovers(
-          "web", PlannedRecover.planFor(inputs, request, PathsLeftOut.NOTHING, List.of()));
+          "web", PlannedRecover.planFor(inputs, request, DroppedPaths.NOTHING, List.of()));
     }
   }
 
@@ -128,7 +129,8 @@ final class PlanAndApplyIT {
             listener);
 
     RunResult result =
-        run.conclude(new PlanRunner(run.writePlan(), PollingClock.REAL_TIME, _ -> {}).run(pause));
+        run.finalResult(
+            new PlanRunner(run.writePlan(), PollingClock.REAL_TIME, _ -> {}).run(pause));
 
     assertThat(result.status()).isEqualTo(RunResult.Status.COMPLETE);
     assertThat(result.writtenPaths())

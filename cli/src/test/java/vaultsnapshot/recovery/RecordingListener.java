@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
-import vaultsnapshot.recovery.pause.Activity;
+import vaultsnapshot.recovery.pause.PauseActivity;
 import vaultsnapshot.recovery.pause.PauseCheck;
 import vaultsnapshot.recovery.pause.PauseListener;
 import vaultsnapshot.recovery.pause.PauseResult;
@@ -84,7 +84,7 @@ final class RecordingListener
   public void onPostponed(Duration time) {}
 
   @Override
-  public void onAttemptAborted(Activity activity) {}
+  public void onAttemptAborted(PauseActivity activity) {}
 
   @Override
   public void onPausedFor(Duration time) {}

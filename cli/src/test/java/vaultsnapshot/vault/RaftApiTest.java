@@ -26,7 +26,7 @@ import vaultsnapshot.support.fakes.SharedCertificates;
 final class RaftApiTest {
   private static final String JOIN = "/v1/sys/storage/raft/join";
   private static final String CUBBYHOLE = "/v1/cubbyhole/vault-snapshot";
-  private static final VaultToken TOKEN = VaultToken.given(new Secret("t"));
+  private static final VaultToken TOKEN = VaultToken.fromUser(new Secret("t"));
   private static final URI LEADER = URI.create("https://leader:8200");
 
   @AutoClose private final FakeVault node = FakeVault.startLeader();

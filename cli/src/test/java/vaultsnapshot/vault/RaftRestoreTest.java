@@ -90,7 +90,7 @@ final class RaftRestoreTest {
                 URI.create(
                     leader.address().getScheme() + "://" + gateway.address().getAuthority()))) {
       RaftApi raft =
-          RaftApi.of(client.session(client.findActiveNode(), VaultToken.given(new Secret("t"))));
+          RaftApi.of(client.session(client.findActiveNode(), VaultToken.fromUser(new Secret("t"))));
 
       assertThatThrownBy(
               () -> raft.restore(new ByteArrayInputStream(new byte[SIZE_BYTES]), SIZE_BYTES, false))
@@ -176,7 +176,7 @@ final class RaftRestoreTest {
       server.answer(FakeVault.SNAPSHOT, FakeVault.error(429, "rate limit quota exceeded"));
       ActiveNode node = new ActiveNode(server.address(), "id", "", 0, "shamir", 1, 1);
       RaftApi raft =
-          RaftApi.of(new VaultSession(client, node, VaultToken.given(new Secret("token"))));
+          RaftApi.of(new VaultSession(client, node, VaultToken.fromUser(new Secret("token"))));
 
       assertThatThrownBy(() -> raft.restore(new ByteArrayInputStream(new byte[9]), 9, false))
           .hasMessageContaining("rate limit quota");
@@ -200,7 +200,7 @@ final class RaftRestoreTest {
       RaftApi.of(
               client.session(
                   TestVaultClient.activeNode(settings.addresses().getFirst()),
-                  VaultToken.given(new Secret("t"))))
+                  VaultToken.fromUser(new Secret("t"))))
           .restore(snapshot, sizeBytes, force);
     }
   }

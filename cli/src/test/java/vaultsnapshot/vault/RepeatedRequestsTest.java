@@ -36,7 +36,7 @@ final class RepeatedRequestsTest {
       new VaultSession(
           client.client(),
           activeNode(balancer.address()),
-          VaultToken.given(new Secret("hvs.token")));
+          VaultToken.fromUser(new Secret("hvs.token")));
 
   @ParameterizedTest
   @CsvSource({

@@ -26,7 +26,7 @@ final class CompressedBytes {
   }
 
   /** Names the part of the archive that is read next, for error messages. */
-  void setPart(String newPart) {
+  void setErrorLocation(String newPart) {
     currentPart = newPart;
   }
 

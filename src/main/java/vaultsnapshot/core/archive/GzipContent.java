@@ -33,8 +33,8 @@ final class GzipContent implements AutoCloseable {
   }
 
   /** Names the part of the archive that is read next, for error messages. */
-  void setPart(String part) {
-    compressedBytes.setPart(part);
+  void setErrorLocation(String part) {
+    compressedBytes.setErrorLocation(part);
   }
 
   /** Returns the array that {@link #advanceUpTo} reads into. */
@@ -83,7 +83,7 @@ final class GzipContent implements AutoCloseable {
 
   /** Checks the gzip trailer, and that nothing follows it. Call it at the end of the content. */
   void finish() throws IOException {
-    setPart("the gzip trailer");
+    setErrorLocation("the gzip trailer");
     compressedBytes.unread(inflater.getRemaining());
     checkTrailerField("CRC-32", crc.getValue());
     checkTrailerField("size", sizeBytes & 0xffff_ffffL);

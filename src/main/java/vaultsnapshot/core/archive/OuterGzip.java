@@ -39,7 +39,7 @@ public final class OuterGzip extends BulkReadInputStream {
               crc32c.update(bytes, length);
             });
     this.content = GzipContent.open(compressedBytes);
-    content.setPart("the outer gzip layer");
+    content.setErrorLocation("the outer gzip layer");
   }
 
   /**

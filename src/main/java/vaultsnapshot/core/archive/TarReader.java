@@ -70,7 +70,7 @@ final class TarReader {
    * end, then call {@link #finishMember}.
    */
   MemberContent open(String name) throws IOException {
-    content.setPart(name);
+    content.setErrorLocation(name);
     TarHeader header =
         readNextKnownHeader(name)
             .orElseThrow(() ->
@@ -113,7 +113,7 @@ final class TarReader {
 
   /** Reads the rest of the archive, which ends with at least two blocks of zeros. */
   void finish() throws IOException {
-    content.setPart(END_MARKER_PART);
+    content.setErrorLocation(END_MARKER_PART);
     Optional<TarHeader> duplicateHeader = readNextKnownHeader(END_MARKER_PART);
     if (duplicateHeader.isPresent()) {
       throw new DamagedArchiveException(

@@ -99,7 +99,7 @@ final class RepeatedEvent {
   }
 
   private Receipt findOrRebuildReceipt(SnapshotName name) throws IOException, InterruptedException {
-    state.recordOutcome(RunState.StorageOutcome.EXISTING);
+    state.recordOutcome(RunState.StorageOutcome.ALREADY_STORED);
     ReceiptWriter receiptWriter = new ReceiptWriter(run, state, name);
     return state.stageTimer().callStage(BackupStage.RECEIPT, receiptWriter::findOrRebuild);
   }

@@ -67,7 +67,7 @@ public record RunDependencies(
       throws VaultException, InterruptedException {
     VaultSession session = vault.login(node, login);
     return login instanceof Login.Token(Secret token) && !isInCli()
-        ? new VaultSession(vault, node, new VaultToken(token, VaultToken.Kind.STORED))
+        ? new VaultSession(vault, node, new VaultToken(token, VaultToken.Kind.FROM_SECRET))
         : session;
   }
 }

@@ -30,7 +30,7 @@ final class RunState {
      * from another cluster.
      */
     UNUSABLE("This run stored nothing."),
-    EXISTING("An earlier run had stored the snapshot, so this run stored nothing.");
+    ALREADY_STORED("An earlier run had stored the snapshot, so this run stored nothing.");
 
     private final String message;
 

@@ -173,7 +173,7 @@ final class Transfer {
     VaultSession openSession =
         stageTimer.callStage(
             BackupStage.LOGIN,
-            () -> session.isPresent() ? session.get().withActiveNode(foundNode) : logIn(foundNode));
+            () -> session.isPresent() ? session.get().withNode(foundNode) : logIn(foundNode));
     session = Optional.of(openSession);
     ActiveNode node =
         stageTimer.callStage(BackupStage.RAFT_INDEX, () -> vault.requireStillActive(foundNode));
@@ -198,7 +198,7 @@ final class Transfer {
       return openSession.startDownload();
     } catch (VaultException.PermissionDenied denied) {
       // A stored token needs no login, so this is the first request that can refuse it.
-      throw openSession.token().kind() == VaultToken.Kind.STORED
+      throw openSession.token().kind() == VaultToken.Kind.FROM_SECRET
           ? ChangedClusterAdvice.explainIfClusterChanged(
                   denied, openSession.node(), previousSnapshot)
               .orElse(denied)

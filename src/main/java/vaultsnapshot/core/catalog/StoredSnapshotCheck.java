@@ -107,7 +107,7 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
   }
 
   /** Returns whether a snapshot's only problem is that its receipt has another S3 prefix. */
-  public static boolean isOnlyMoved(SnapshotResult result) {
+  public static boolean isOnlyUnderOtherKey(SnapshotResult result) {
     return result.problems().stream().anyMatch(problem -> problem.startsWith(MOVED_MESSAGE_PREFIX));
   }
 

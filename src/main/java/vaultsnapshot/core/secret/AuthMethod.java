@@ -47,7 +47,7 @@ enum AuthMethod {
   }
 
   /** Returns the keys from which {@link #infer} concludes a method. */
-  static Stream<String> credentialKeys() {
+  static Stream<String> selectingKeys() {
     return Stream.of(values())
         .flatMap(method ->
             Stream.concat(method.selectingKeys.stream(), method.weaklySelectingKeys.stream()));

@@ -18,7 +18,7 @@ import vaultsnapshot.core.errors.InputProblems;
  * docs/reference/secret.md} explains the fields.
  *
  * @param caCertificates the cluster's private CAs; empty if public CAs signed its certificates
- * @param ignoredKeys the names of the secret's JSON keys that weren't used, in a form that is safe
+ * @param unknownKeys the names of the secret's JSON keys that weren't used, in a form that is safe
  *     to log
  */
 public record ClusterSecret(
@@ -29,7 +29,7 @@ public record ClusterSecret(
     List<HostPattern> allowedHosts,
     Optional<ClientCertificate> clientCertificate,
     GatewayHeaders headers,
-    List<String> ignoredKeys) {
+    List<String> unknownKeys) {
 
   /**
    * Parses the value of a Secrets Manager secret. Use the result only if {@code problems} is empty.
@@ -53,16 +53,16 @@ public record ClusterSecret(
         allowedHosts,
         clientCertificate,
         headers,
-        ignoredKeys);
+        unknownKeys);
   }
 
   /** Returns a warning if the Secrets Manager secret has unknown JSON keys. */
   public Optional<String> unknownKeysWarning() {
-    return ignoredKeys.isEmpty()
+    return unknownKeys.isEmpty()
         ? Optional.empty()
         : Optional.of(
             "Ignoring unknown keys in the Secrets Manager secret: %s. To clear this warning, remove them, or store them as tags of the secret."
-                .formatted(InputProblems.joinFirstTen(ignoredKeys, ", ")));
+                .formatted(InputProblems.joinFirstTen(unknownKeys, ", ")));
   }
 
   /** Returns the settings for a client of the nodes at {@code addresses}. */

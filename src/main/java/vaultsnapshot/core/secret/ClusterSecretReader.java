@@ -276,7 +276,7 @@ final class ClusterSecretReader {
     if (hasKey("method") || AuthMethod.AWS.keys().anyMatch(this::hasKey)) {
       return List.of();
     }
-    return AuthMethod.credentialKeys().filter(key -> blankKeys.contains(normalize(key))).toList();
+    return AuthMethod.selectingKeys().filter(key -> blankKeys.contains(normalize(key))).toList();
   }
 
   /**

@@ -37,7 +37,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
    * Returns a copy of this session that sends its requests to {@code activeNode}, for use after the
    * active node has changed.
    */
-  public VaultSession withActiveNode(ActiveNode activeNode) {
+  public VaultSession withNode(ActiveNode activeNode) {
     return new VaultSession(vault, activeNode, token);
   }
 
@@ -93,11 +93,11 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     boolean wasInterrupted = Thread.interrupted();
     try {
       return switch (token.kind()) {
-        case GIVEN, STORED -> renewIfNeeded();
+        case FROM_USER, FROM_SECRET -> renewIfNeeded();
         case BATCH ->
             new SessionEndResult.NotNeeded(
                 "Vault can't revoke batch tokens; they expire on their own, so no action is needed.");
-        case SERVICE, LIMITED -> revoke();
+        case SERVICE, USE_LIMITED -> revoke();
       };
     } finally {
       if (wasInterrupted) {
@@ -138,7 +138,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
       try {
         ActiveNode activeNode = vault.findActiveNode();
         return activeNode.clusterId().equals(node.clusterId())
-            ? withActiveNode(activeNode).revokeAtNode()
+            ? withNode(activeNode).revokeAtNode()
             : result;
       } catch (VaultException noActiveNode) {
         // No active node was found. Report the first attempt's result, which says why the
@@ -153,7 +153,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
       send(VaultOperation.REVOKE).requireSuccess();
       return new SessionEndResult.Revoked();
     } catch (VaultException failure) {
-      return token.kind() == VaultToken.Kind.LIMITED && !failure.canRetry()
+      return token.kind() == VaultToken.Kind.USE_LIMITED && !failure.canRetry()
           ? new SessionEndResult.NotNeeded(
               "Vault revokes the token automatically when it reaches its use limit.")
           : new SessionEndResult.Failed(failure.getMessage());

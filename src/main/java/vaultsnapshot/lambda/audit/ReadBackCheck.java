@@ -249,7 +249,7 @@ final class ReadBackCheck {
         snapshotCheck.checkForRestore(name, version, sealCollector);
     SnapshotResult snapshotResult = checkResult.snapshot();
     List<String> defects = snapshotResult.problems();
-    if (StoredSnapshotCheck.isOnlyMoved(snapshotResult)) {
+    if (StoredSnapshotCheck.isOnlyUnderOtherKey(snapshotResult)) {
       return Optional.of(defects.getFirst() + ". Check that before you restore it.");
     }
     if (!defects.isEmpty()) {

@@ -219,7 +219,7 @@ final class ClusterSecretTest {
       assertThat(SecretKeyNames.knownKeysSimilarTo(typo.toString())).contains("tls_server_name");
       String password =
           random.ints(12, 'a', 'z').mapToObj(Character::toString).collect(Collectors.joining());
-      assertThat(read("{'token':'t','" + password + "':'x'}").ignoredKeys())
+      assertThat(read("{'token':'t','" + password + "':'x'}").unknownKeys())
           .containsExactly("(hidden)");
     }
     assertThat(SecretKeyNames.knownKeysSimilarTo("xxx_server_name")).isEmpty();

@@ -116,12 +116,12 @@ public record CommandRenderer(
   }
 
   /** Returns a renderer that carries over nothing from the running command. */
-  public static CommandRenderer plain() {
-    return plain("");
+  public static CommandRenderer withoutInheritedSettings() {
+    return withoutInheritedSettings("");
   }
 
   /** Returns a renderer for this namespace that carries over nothing from the running command. */
-  public static CommandRenderer plain(String namespace) {
+  public static CommandRenderer withoutInheritedSettings(String namespace) {
     return new CommandRenderer(
         CommandContext.programName(),
         namespace,

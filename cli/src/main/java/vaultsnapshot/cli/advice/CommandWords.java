@@ -54,7 +54,7 @@ public final class CommandWords {
     String word =
         MISREAD_START.matcher(relativePath).lookingAt() ? "/" + relativePath : relativePath;
     isTypeable &=
-        !SecretPathConverter.strip(word).isEmpty()
+        !SecretPathConverter.normalize(word).isEmpty()
             && FullPath.of(namespace, new SecretPathConverter().convert(word)).equals(path);
     return add(word);
   }

@@ -1,5 +1,5 @@
 /**
- * Prints the commands that the CLI suggests, so that they work when pasted. {@code TypedLine}
+ * Prints the commands that the CLI suggests, so that they work when pasted. {@code RawCommandLine}
  * derives them from a mistyped one.
  */
 @NullMarked

@@ -11,18 +11,18 @@ import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 public sealed interface Answer {
 
   /** An answer without arguments. */
-  enum Plain implements Answer {
+  enum Simple implements Answer {
     YES,
     NO,
     QUIT,
     /** The user has typed too many invalid answers in a row. */
-    MISTYPED,
+    TOO_MANY_TYPOS,
     /** The user has excluded paths, and the narrowed plan needs its own answer. */
-    NARROWED
+    PATHS_EXCLUDED
   }
 
   /** The user wants to see another plan instead. */
-  sealed interface OtherPlan extends Answer, Review {}
+  sealed interface OtherPlan extends Answer, ReviewOutcome {}
 
   /**
    * The user wants to search these snapshots.

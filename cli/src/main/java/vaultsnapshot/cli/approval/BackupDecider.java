@@ -20,13 +20,13 @@ import vaultsnapshot.recovery.plan.PlannedChange;
  * plan.
  */
 public final class BackupDecider {
-  private final ClusterAccess access;
+  private final CliClusterConnection access;
   private final boolean skipsBackup;
   private final Task<TokenStatus> tokenStatus = Task.memoize(this::lookUpToken);
   private final Task<PlanReport.BackupDecision> backupIfPermitted =
       Task.memoize(this::decideByPermission);
 
-  BackupDecider(ClusterAccess access, boolean skipsBackup) {
+  BackupDecider(CliClusterConnection access, boolean skipsBackup) {
     this.access = access;
     this.skipsBackup = skipsBackup;
   }
@@ -51,9 +51,12 @@ public final class BackupDecider {
     }
     if (plan.changes().stream().anyMatch(PlannedChange::needsPause)) {
       return Optional.of(
-          skipsBackup ? PlanReport.BackupDecision.ONLY_OF_PAUSE : PlanReport.BackupDecision.TAKEN);
+          skipsBackup
+              ? PlanReport.BackupDecision.ONLY_IN_PAUSE
+              : PlanReport.BackupDecision.WILL_BE_TAKEN);
     }
-    return Optional.of(skipsBackup ? PlanReport.BackupDecision.SKIPPED : backupIfPermitted.run());
+    return Optional.of(
+        skipsBackup ? PlanReport.BackupDecision.SKIPPED_BY_USER : backupIfPermitted.run());
   }
 
   private TokenStatus lookUpToken() throws IOException, InterruptedException {
@@ -67,8 +70,8 @@ public final class BackupDecider {
   private PlanReport.BackupDecision decideByPermission() throws IOException, InterruptedException {
     if (tokenMayRunOutOfUses()) {
       return readTokenStatus().hasUseLimit()
-          ? PlanReport.BackupDecision.LIMITED_TOKEN
-          : PlanReport.BackupDecision.UNKNOWN_TOKEN;
+          ? PlanReport.BackupDecision.TOKEN_HAS_USE_LIMIT
+          : PlanReport.BackupDecision.TOKEN_LOOKUP_FAILED;
     }
     if (!readTokenStatus().namespace().isEmpty()) {
       return PlanReport.BackupDecision.DENIED;
@@ -83,7 +86,7 @@ public final class BackupDecider {
           ? PlanReport.BackupDecision.DENIED
           : decideByActiveNode();
     } catch (VaultException checkFailure) {
-      return PlanReport.BackupDecision.UNKNOWN_TOKEN;
+      return PlanReport.BackupDecision.TOKEN_LOOKUP_FAILED;
     }
   }
 
@@ -91,7 +94,7 @@ public final class BackupDecider {
   private PlanReport.BackupDecision decideByActiveNode() throws InterruptedException {
     try {
       access.vault().withDeadline(Deadlines.forLookup()).findActiveNode();
-      return PlanReport.BackupDecision.TAKEN;
+      return PlanReport.BackupDecision.WILL_BE_TAKEN;
     } catch (VaultException unreachable) {
       return PlanReport.BackupDecision.NO_ACTIVE_NODE;
     }

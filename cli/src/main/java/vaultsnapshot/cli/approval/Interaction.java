@@ -26,12 +26,12 @@ public record Interaction(
     /** Which paths to exclude. */
     EXCLUDE,
     /** Whether to replace a typed URL, API endpoint or glob with the path that it means. */
-    FIX_PATH,
+    CORRECT_PATH,
     /**
      * Whether to roll back to a KV version that the running cluster still has, which needs no
      * unseal keys.
      */
-    HELD_VERSION,
+    RETAINED_VERSION,
     /** Which fields or version of a KV secret to recover, if the user asks to choose. */
     FIELDS_OR_VERSION,
     /**
@@ -40,13 +40,13 @@ public record Interaction(
      */
     ASSUME_OVERWRITE,
     /** Whether to accept a pause (downtime), so that recreated items keep their original IDs. */
-    KEEP_IDS,
+    PAUSE_TO_KEEP_IDS,
     /** Whether to trust a snapshot with an unexpected seal key. */
     OTHER_SEAL_KEY,
     /** Whether to search older snapshots for requested paths that the selected snapshot lacks. */
-    SEARCH_ABSENT,
+    SEARCH_FOR_ABSENT,
     /** Whether to search older snapshots for one that yields a different plan. */
-    SEARCH_OTHER,
+    SEARCH_FOR_OTHER_PLAN,
     /** Which interval between two snapshots to undo, if the user gave no times. */
     PICK_INCIDENT,
     /**
@@ -62,12 +62,12 @@ public record Interaction(
       case HOST_NAME -> !isDryRun && !hasConfirmOption;
       // Don't let the user alter a saved plan. With fewer paths, it could write something that
       // wasn't reviewed, such as an entity with a new ID.
-      case EXCLUDE, FIX_PATH -> isOnTerminal && !appliesSavedPlan;
+      case EXCLUDE, CORRECT_PATH -> isOnTerminal && !appliesSavedPlan;
       case ASSUME_OVERWRITE, FIELDS_OR_VERSION -> isReviewedByPerson();
-      case HELD_VERSION, SEARCH_OTHER -> isReviewedByPerson() && !needsSinglePlan();
-      case KEEP_IDS -> isOnTerminal && !isDryRun && !appliesSavedPlan;
+      case RETAINED_VERSION, SEARCH_FOR_OTHER_PLAN -> isReviewedByPerson() && !needsSinglePlan();
+      case PAUSE_TO_KEEP_IDS -> isOnTerminal && !isDryRun && !appliesSavedPlan;
       case OTHER_SEAL_KEY -> !isDryRun;
-      case SEARCH_ABSENT -> !isDryRun && !needsSinglePlan();
+      case SEARCH_FOR_ABSENT -> !isDryRun && !needsSinglePlan();
       case PICK_INCIDENT -> isOnTerminal && !hasConfirmOption;
       case WIDER_PERIOD -> hasOutOption || (isOnTerminal && !hasConfirmOption);
     };

@@ -57,13 +57,13 @@ public record Menu(CommandContext context, List<Choice> choices) {
     while (true) {
       String typedLine = question.run();
       if (yesAnswers.stream().anyMatch(typedLine::equalsIgnoreCase)) {
-        return Answer.Plain.YES;
+        return Answer.Simple.YES;
       }
       if (noAnswers.stream().anyMatch(typedLine::equalsIgnoreCase)) {
-        return Answer.Plain.NO;
+        return Answer.Simple.NO;
       }
       if (typedLine.matches("(?i)q|quit")) {
-        return Answer.Plain.QUIT;
+        return Answer.Simple.QUIT;
       }
       Optional<Choice> choice =
           choices.stream().filter(each -> each.matches(typedLine)).findFirst();
@@ -78,7 +78,7 @@ public record Menu(CommandContext context, List<Choice> choices) {
         // Don't print the answer, because the user may have pasted an unseal key.
         context.warn(retryMessage);
       } else {
-        return Answer.Plain.MISTYPED;
+        return Answer.Simple.TOO_MANY_TYPOS;
       }
     }
   }

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
@@ -23,7 +23,7 @@ record NarrowedRun(ReviewableRun run, Set<FullPath> leftOutPaths) {
 
   static NarrowedRun leavingOut(ReviewableRun originalRun, Set<FullPath> paths)
       throws IOException, InterruptedException {
-    return new NarrowedRun(originalRun.replanWithout(PathsLeftOut.excluding(paths)), paths);
+    return new NarrowedRun(originalRun.replanWithout(DroppedPaths.excluding(paths)), paths);
   }
 
   /**

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.options.HostConfirmation;
-import vaultsnapshot.cli.pause.ScheduleTexts;
+import vaultsnapshot.cli.pause.PauseScheduleTexts;
 import vaultsnapshot.core.config.VaultAddressParser;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.cluster.TargetCluster;
@@ -38,7 +38,7 @@ public final class PauseOptions {
 
   void requireFeasiblePause(PausePlan plan) throws ExplainedException {
     if (!mayLoseWrites && plan.schedule().wouldAbortEveryAttempt()) {
-      throw new ExplainedException(ScheduleTexts.refusalMessage(plan.schedule()));
+      throw new ExplainedException(PauseScheduleTexts.refusalMessage(plan.schedule()));
     }
   }
 
@@ -46,7 +46,8 @@ public final class PauseOptions {
    * Fails if {@code --confirm} was given and doesn't match the cluster's host name. This is checked
    * before any unseal key is entered, even if the run turns out not to need the confirmation.
    */
-  void requireMatchingHost(ClusterAccess clusterAccess) throws IOException, InterruptedException {
+  void requireMatchingHost(CliClusterConnection clusterAccess)
+      throws IOException, InterruptedException {
     if (confirmed.isEmpty()) {
       return;
     }

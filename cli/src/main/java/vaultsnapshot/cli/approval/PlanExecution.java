@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.cli.approval.Interaction.Question;
-import vaultsnapshot.cli.cluster.StageTexts;
+import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.pause.PauseReport;
-import vaultsnapshot.cli.pause.RunRecord;
+import vaultsnapshot.cli.pause.RunRecorder;
 import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.saved.SavedPlan;
@@ -50,29 +50,29 @@ import vaultsnapshot.vault.VaultVariables;
  *   <li>{@link #run}, which does all of the above.
  *   <li>{@link #promptFor} and {@link #reviewAndApply}, to add choices to the prompt in between.
  *   <li>{@link #showOnly}, for a plan that it is about to refuse.
- *   <li>{@link #withBackupAndHints}, its own question, and then {@link #apply} or {@link #finish},
- *       for a plan that has no {@link ReviewableRun}.
+ *   <li>{@link #withBackupAndHints}, its own question, and then {@link #applyWithoutSnapshot} or
+ *       {@link #finish}, for a plan that has no {@link ReviewableRun}.
  * </ul>
  *
  * @param hints remarks about the command's arguments, which are printed with each plan and result
  */
 public record PlanExecution(
-    ClusterAccess clusterAccess,
+    CliClusterConnection clusterAccess,
     PlanOptions options,
     PauseOptions pauseOptions,
     Interaction interaction,
     Optional<SavedPlan> savedPlan,
-    RunRecord runRecord,
+    RunRecorder runRecord,
     List<Hint> hints,
     BackupDecider backupDecider) {
 
   public PlanExecution(
-      ClusterAccess clusterAccess,
+      CliClusterConnection clusterAccess,
       PlanOptions options,
       PauseOptions pauseOptions,
       Interaction interaction,
       Optional<SavedPlan> savedPlan,
-      RunRecord runRecord,
+      RunRecorder runRecord,
       List<Hint> hints) {
     this(
         clusterAccess,
@@ -190,9 +190,9 @@ public record PlanExecution(
   }
 
   /** Returns the result of a review whose prompt had no choice that asks for another plan. */
-  private static RunResult resultOf(Review review) {
+  private static RunResult resultOf(ReviewOutcome review) {
     return switch (review) {
-      case Review.Ended ended -> ended.result();
+      case ReviewOutcome.Ended ended -> ended.result();
       case Answer.OtherPlan _ -> throw new IllegalStateException("No other plan was offered");
     };
   }
@@ -201,7 +201,8 @@ public record PlanExecution(
    * Shows the prompt's plan, and applies it unless the user declines or wants another plan. It
    * isn't checked against a saved plan.
    */
-  public Review reviewAndApply(ApprovalPrompt prompt) throws IOException, InterruptedException {
+  public ReviewOutcome reviewAndApply(ApprovalPrompt prompt)
+      throws IOException, InterruptedException {
     return reviewAndApply(prompt, List.of());
   }
 
@@ -212,20 +213,20 @@ public record PlanExecution(
    *     stay unrepaired because the saved plan doesn't approve the change. They are added to the
    *     result
    */
-  private Review reviewAndApply(ApprovalPrompt prompt, List<Skip> unresolvedFailures)
+  private ReviewOutcome reviewAndApply(ApprovalPrompt prompt, List<Skip> unresolvedFailures)
       throws IOException, InterruptedException {
     prompt.show();
     if (interaction.isDryRun()) {
-      return new Review.Ended(endDryRun(prompt, unresolvedFailures));
+      return new ReviewOutcome.Ended(endDryRun(prompt, unresolvedFailures));
     }
     // Decide this first, because the user can narrow the plan to one that needs no answer.
     boolean isOnTerminal = prompt.asksOnTerminal();
     return switch (prompt.askForApproval()) {
       case Answer.OtherPlan otherPlan -> otherPlan;
-      case Answer.Plain.YES ->
-          new Review.Ended(applyApproved(prompt, unresolvedFailures, isOnTerminal));
-      case Answer.Plain _ ->
-          new Review.Ended(finish(prompt.report(), RunResult.of(Status.CANCELLED)));
+      case Answer.Simple.YES ->
+          new ReviewOutcome.Ended(applyApproved(prompt, unresolvedFailures, isOnTerminal));
+      case Answer.Simple _ ->
+          new ReviewOutcome.Ended(finish(prompt.report(), RunResult.of(Status.CANCELLED)));
     };
   }
 
@@ -279,7 +280,7 @@ public record PlanExecution(
    * Such a plan has no pause and no {@code --json}, so its JSON record is neither saved nor
    * printed, and isn't started here.
    */
-  public RunResult apply(WritePlan writes, PlanReport report)
+  public RunResult applyWithoutSnapshot(WritePlan writes, PlanReport report)
       throws IOException, InterruptedException {
     RevertRecorder recorder = recorderFor(report, Optional.empty());
     PlanRunner runner = new PlanRunner(writes, PollingClock.REAL_TIME, _ -> {});
@@ -313,13 +314,13 @@ public record PlanExecution(
         pausePlan.isPresent()
             ? pauseRunner(pausePlan.get(), pauseReport.orElseThrow(), recorder)
             : PauseWriter.NONE;
-    run.plannedRun().deleteClusterSnapshot();
+    run.plannedRun().deleteTemporarySnapshot();
     PlanRunner runner = runnerWithProgress(run);
     runRecord.trackWritesOf(runner);
 
     try {
       RunResult writeResult = recorder.apply(runner, () -> runAndEndProgress(runner, pause, run));
-      RunResult result = run.conclude(writeResult);
+      RunResult result = run.finalResult(writeResult);
       if (runner.result().status() != Status.COMPLETE) {
         pauseReport.ifPresent(PauseReport::printPendingRestoreAdvice);
       }
@@ -328,7 +329,7 @@ public record PlanExecution(
       pauseReport.ifPresent(PauseReport::printPendingRestoreAdvice);
       finish(report, runner.result().asUnfinished());
       if (!runRecord.hasSentWrites()) {
-        context().inform(StageTexts.describeEffect(RestoreEffect.UNCHANGED));
+        context().inform(RestoreStageTexts.describeEffect(RestoreEffect.UNCHANGED));
       }
       throw failure;
     }
@@ -339,7 +340,7 @@ public record PlanExecution(
     return new PlanRunner(
         run.plannedRun().writePlan(),
         PollingClock.REAL_TIME,
-        run.sourceSnapshot()
+        run.sourceSnapshotFile()
             .map(file ->
                 file.startEntryProgress("Writing", Optional.of(run.plan().changes().size())))
             .orElse(_ -> {}));
@@ -352,7 +353,7 @@ public record PlanExecution(
     try {
       return runner.run(pause);
     } finally {
-      run.sourceSnapshot().ifPresent(TemporarySnapshot::endEntryProgress);
+      run.sourceSnapshotFile().ifPresent(TemporarySnapshot::endEntryProgress);
     }
   }
 
@@ -360,7 +361,7 @@ public record PlanExecution(
     return new PauseRunner(
         clusterAccess,
         pauseOptions.applyTo(plan),
-        () -> report.createBackupFile(recorder::beginPause),
+        () -> report.createBackupFile(recorder::beginWithPauseBackup),
         report);
   }
 

@@ -108,7 +108,7 @@ public final class PlanOptions {
   public void preferCompactIfInteractive(CommandContext context, ParseResult arguments) {
     if (Stream.of("--all", "--yes", "--confirm", "--json", "--dry-run", "--out")
         .noneMatch(arguments::hasMatchedOption)) {
-      context.preferCompact(arguments.originalArgs());
+      context.compactIfOnTerminal(arguments.originalArgs());
     }
   }
 

@@ -13,7 +13,7 @@ import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
-import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
@@ -53,16 +53,17 @@ final class RequestTexts {
         .ifPresent(version -> words.add("--live-version " + version.number()));
     request.permissions().forEach(option -> words.add(optionText(option)));
     addLabeledLines("Command:", Stream.of(String.join(" ", words)));
-    Set<WantedPath> typedPaths = Set.copyOf(request.typed());
+    Set<RequestedPath> typedPaths = Set.copyOf(request.typed());
     addLabeledLines(
-        "Copies:", request.paths().stream().filter(WantedPath::hasOtherTarget).map(this::describe));
+        "Copies:",
+        request.paths().stream().filter(RequestedPath::hasOtherTargetPath).map(this::describe));
     addLabeledLines(
         "Path:",
-        request.typed().stream().filter(path -> !path.hasOtherTarget()).map(this::describe));
+        request.typed().stream().filter(path -> !path.hasOtherTargetPath()).map(this::describe));
     addLabeledLines(
         "Listed:",
         request.paths().stream()
-            .filter(path -> !path.hasOtherTarget() && !typedPaths.contains(path))
+            .filter(path -> !path.hasOtherTargetPath() && !typedPaths.contains(path))
             .map(this::describe));
     addLabeledLines("Excludes:", request.exclude().stream().map(this::formatPath));
     addLabeledLines("Field:", request.secretChoice().fields().stream().map(SafeText::quote));
@@ -86,9 +87,9 @@ final class RequestTexts {
     };
   }
 
-  private String describe(WantedPath path) {
+  private String describe(RequestedPath path) {
     return formatPath(path.path())
-        + (path.hasOtherTarget() ? " to " + formatPath(path.target()) : "")
+        + (path.hasOtherTargetPath() ? " to " + formatPath(path.target()) : "")
         + (path.onlyPlace() ? " (only the mount's location)" : "");
   }
 

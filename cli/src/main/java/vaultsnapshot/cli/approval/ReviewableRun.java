@@ -29,7 +29,7 @@ public interface ReviewableRun extends Replannable<ReviewableRun> {
    * @param clusterToConfirm the cluster whose host name the user must type or pass to {@code
    *     --confirm}, if that is required
    */
-  record Approval(boolean needsYes, Optional<TargetCluster> clusterToConfirm) {}
+  record Confirmations(boolean needsYes, Optional<TargetCluster> clusterToConfirm) {}
 
   PlannedRun<?> plannedRun();
 
@@ -61,22 +61,22 @@ public interface ReviewableRun extends Replannable<ReviewableRun> {
    */
   ReviewableRun excluding(FullPath path) throws IOException, InterruptedException;
 
-  Approval approval(PauseOptions options) throws IOException, InterruptedException;
+  Confirmations approval(PauseOptions options) throws IOException, InterruptedException;
 
   /**
    * Returns the temporary file of the snapshot to recover from. Its progress line is also used to
    * count the writes.
    */
-  Optional<TemporarySnapshot> sourceSnapshot();
+  Optional<TemporarySnapshot> sourceSnapshotFile();
 
-  default RunResult conclude(RunResult writeResult) throws IOException, InterruptedException {
-    return plannedRun().conclude(writeResult);
+  default RunResult finalResult(RunResult writeResult) throws IOException, InterruptedException {
+    return plannedRun().finalResult(writeResult);
   }
 
   default PlanMacs macs(PlanReport report) {
     Optional<OpenSnapshot> source = plannedRun().findSourceSnapshot();
     if (source.isEmpty()) {
-      return PlanMacs.withoutKeys(argumentsJson());
+      return PlanMacs.withoutKeyring(argumentsJson());
     }
     return PlanMacs.of(
         source.get().keyring(),

@@ -24,7 +24,7 @@ import vaultsnapshot.core.text.Printable;
  * Prints a saved plan, or the JSON record of the plan and result that a run with a pause leaves
  * behind.
  */
-@Traits({Trait.CHANGES_NO_CLUSTER, Trait.WITHOUT_AWS})
+@Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.WITHOUT_AWS})
 @Command(
     name = "show",
     mixinStandardHelpOptions = true,

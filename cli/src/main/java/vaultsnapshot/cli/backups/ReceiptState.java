@@ -8,9 +8,9 @@ import vaultsnapshot.core.s3.BucketException;
 /** What a receipt says about a snapshot that is gone. */
 enum ReceiptState {
   /** The snapshot has expired: both objects get the tag, but S3 deletes each separately. */
-  EXPIRES,
+  TAGGED_TO_EXPIRE,
   /** The receipt lacks the tag, so somebody has deleted the snapshot. */
-  STAYS,
+  UNTAGGED,
   /** The receipt is gone too. */
   GONE;
 
@@ -20,8 +20,8 @@ enum ReceiptState {
     String tag =
         catalog.bucket().readTags(name.receiptKey()).getOrDefault(RetentionTier.TAG_KEY, "");
     if (RetentionTier.isExpiryTagValue(tag)) {
-      return EXPIRES;
+      return TAGGED_TO_EXPIRE;
     }
-    return catalog.isListed(name.receiptKey()) ? STAYS : GONE;
+    return catalog.isListed(name.receiptKey()) ? UNTAGGED : GONE;
   }
 }

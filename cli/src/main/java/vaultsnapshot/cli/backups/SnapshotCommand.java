@@ -7,14 +7,14 @@ import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.cli.context.Trait;
 import vaultsnapshot.cli.context.Traits;
-import vaultsnapshot.cli.options.FormerOptions;
+import vaultsnapshot.cli.options.LegacyOptions;
 import vaultsnapshot.core.backup.BackupException;
 import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.errors.InvalidInputException;
 
 /** Takes a snapshot and stores it in S3. */
-@Traits({Trait.CHANGES_NO_CLUSTER, Trait.READS_VAULT_VARIABLES, Trait.STORES_BACKUP})
+@Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.READS_VAULT_VARIABLES, Trait.STORES_BACKUP})
 @Command(
     name = "snapshot",
     mixinStandardHelpOptions = true,
@@ -32,7 +32,7 @@ public final class SnapshotCommand implements Callable<Integer> {
 
   @Mixin private final BackupOptions options = new BackupOptions();
 
-  @Mixin private FormerOptions formerOptions = new FormerOptions();
+  @Mixin private LegacyOptions formerOptions = new LegacyOptions();
 
   public SnapshotCommand(CommandContext context) {
     this.context = context;

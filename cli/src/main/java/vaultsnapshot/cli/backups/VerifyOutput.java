@@ -111,7 +111,7 @@ final class VerifyOutput {
     if (context.historyOption().address().isPresent()) {
       return "Don't restore a snapshot that is marked BAD.";
     }
-    return badResults.stream().allMatch(StoredSnapshotCheck::isOnlyMoved)
+    return badResults.stream().allMatch(StoredSnapshotCheck::isOnlyUnderOtherKey)
         ? "Before you restore a snapshot that was moved, check that its old prefix belongs to the right cluster."
         : "Don't restore a snapshot that is marked BAD, unless it is only archived, or only its receipt (.json metadata file) is missing or unreadable.";
   }

@@ -70,14 +70,14 @@ public final class StateDirectory {
           throw failure;
         }
         if (index == directories.size() - 1) {
-          throw new ExplainedException(explain(failure, directory), failure);
+          throw new ExplainedException(describeFailure(failure, directory), failure);
         }
       }
     }
   }
 
   /** Says why a file couldn't be stored in a state directory. */
-  public static String explain(IOException failure, Path directory) {
+  public static String describeFailure(IOException failure, Path directory) {
     if (!isWriteFailure(failure)) {
       return Failures.messageAsSentence(failure);
     }

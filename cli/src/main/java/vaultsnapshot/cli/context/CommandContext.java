@@ -154,7 +154,7 @@ public record CommandContext(
    *
    * @param typedArguments the command-line arguments, which a header doesn't repeat
    */
-  public void preferCompact(List<String> typedArguments) {
+  public void compactIfOnTerminal(List<String> typedArguments) {
     if (isInteractive && layouts.shareDestination() && !layouts.out().isPlain()) {
       outputState.makeCompact(typedArguments);
     }
@@ -212,14 +212,14 @@ public record CommandContext(
 
   /** Prints a note unless the command already has, as when it selects two snapshots. */
   public void informOnce(String line) {
-    if (outputState.recordIfFirstMention(line)) {
+    if (outputState.recordWarningIfNew(line)) {
       inform(line);
     }
   }
 
   /** Prints a warning unless the command already has. */
   public void warnOnce(String line) {
-    if (outputState.recordIfFirstMention(line)) {
+    if (outputState.recordWarningIfNew(line)) {
       warn(line);
     }
   }

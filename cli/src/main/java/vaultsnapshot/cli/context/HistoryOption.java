@@ -25,7 +25,7 @@ public final class HistoryOption {
   private Optional<String> option = Optional.empty();
 
   private Optional<HistoryAddress> address = Optional.empty();
-  private List<String> arguments = List.of();
+  private List<String> commandArguments = List.of();
 
   /**
    * Validates the option. Call this before the command runs.
@@ -34,7 +34,7 @@ public final class HistoryOption {
    */
   public void parse(CommandContext context, List<String> typedArguments)
       throws InvalidInputException {
-    arguments = List.copyOf(typedArguments);
+    commandArguments = List.copyOf(typedArguments);
     if (option.isEmpty()) {
       return;
     }
@@ -53,8 +53,8 @@ public final class HistoryOption {
    * Returns the running command's arguments, from which a hint builds the same command with the
    * option.
    */
-  public List<String> arguments() {
-    return arguments;
+  public List<String> commandArguments() {
+    return commandArguments;
   }
 
   /**

@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 public final class SecretPathConverter implements ITypeConverter<String> {
 
   /** Removes whitespace and slashes at both ends, and repeated slashes. */
-  public static String strip(String path) {
+  public static String normalize(String path) {
     return path.strip().replaceAll("^/+|/+$", "").replaceAll("/+", "/");
   }
 
@@ -32,7 +32,7 @@ public final class SecretPathConverter implements ITypeConverter<String> {
 
   @Override
   public String convert(String text) {
-    if (strip(text).isEmpty()) {
+    if (normalize(text).isEmpty()) {
       throw new TypeConversionException("Specify a secret's path, such as secret/app/db");
     }
     String path = text.stripLeading();

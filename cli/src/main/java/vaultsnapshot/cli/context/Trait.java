@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 public enum Trait {
   /** Runs even if VAULT_ADDR and BAO_ADDR differ. Other commands refuse to guess the cluster. */
-  CHANGES_NO_CLUSTER,
+  LEAVES_CLUSTER_UNCHANGED,
 
   /** Changes no cluster, but connects to one or resolves paths in its namespace. */
   READS_VAULT_VARIABLES,
@@ -19,10 +19,10 @@ public enum Trait {
   WITHOUT_AWS,
 
   /** Has no {@code --cluster}, which selects an existing CloudFormation stack. */
-  PRECEDES_STACK,
+  WITHOUT_CLUSTER_OPTION,
 
   /** Has {@code --history}, because it only reads snapshots from their storage. */
-  READS_HISTORY,
+  HAS_HISTORY_OPTION,
 
   /**
    * May search the AWS Region for its stack, if neither an option nor samconfig.toml names it. Only

@@ -12,7 +12,7 @@ import vaultsnapshot.cli.context.Trait;
 import vaultsnapshot.cli.context.Traits;
 
 /** Prints the script with which a shell completes commands and options. */
-@Traits({Trait.CHANGES_NO_CLUSTER, Trait.WITHOUT_AWS})
+@Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.WITHOUT_AWS})
 @Command(
     name = "completion",
     mixinStandardHelpOptions = true,

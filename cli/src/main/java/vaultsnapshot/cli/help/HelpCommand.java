@@ -13,7 +13,7 @@ import vaultsnapshot.cli.context.Trait;
 import vaultsnapshot.cli.context.Traits;
 
 /** Prints the help of a command. */
-@Traits({Trait.CHANGES_NO_CLUSTER, Trait.WITHOUT_AWS})
+@Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.WITHOUT_AWS})
 @Command(
     name = "help",
     mixinStandardHelpOptions = true,

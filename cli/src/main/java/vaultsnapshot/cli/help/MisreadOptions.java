@@ -3,12 +3,12 @@ package vaultsnapshot.cli.help;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import vaultsnapshot.cli.advice.TypedLine;
+import vaultsnapshot.cli.advice.RawCommandLine;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.selection.SnapshotFile;
 
 /** Finds the mistyped options that picocli would silently read as something else. */
-public record MisreadOptions(TypedLine line, CommandContext context) {
+public record MisreadOptions(RawCommandLine line, CommandContext context) {
   /**
    * Matches an option that starts with a space or a typographic dash, which picocli takes for a
    * positional argument. Word processors turn {@code --} into an en dash, and joining two lines of

@@ -9,7 +9,7 @@ import vaultsnapshot.cli.context.Traits;
 import vaultsnapshot.core.config.Version;
 
 /** Prints the version. */
-@Traits({Trait.CHANGES_NO_CLUSTER, Trait.WITHOUT_AWS})
+@Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.WITHOUT_AWS})
 @Command(
     name = "version",
     mixinStandardHelpOptions = true,

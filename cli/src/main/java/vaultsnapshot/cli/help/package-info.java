@@ -1,6 +1,6 @@
 /**
  * The help, version and shell completion commands, and the error messages for invalid arguments.
- * Start reading at {@code Overview}.
+ * Start reading at {@code HelpOverview}.
  */
 @NullMarked
 package vaultsnapshot.cli.help;

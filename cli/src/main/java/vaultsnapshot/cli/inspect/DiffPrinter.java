@@ -37,7 +37,7 @@ import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.Change.Kind;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
-import vaultsnapshot.recovery.inspect.diff.Scope;
+import vaultsnapshot.recovery.inspect.diff.DiffScope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
@@ -53,7 +53,7 @@ import vaultsnapshot.recovery.tasks.ParallelCalls;
  */
 record DiffPrinter(
     CommandContext context,
-    Scope scope,
+    DiffScope scope,
     boolean printsJson,
     boolean showsPatch,
     Optional<Path> spareKeyFile,

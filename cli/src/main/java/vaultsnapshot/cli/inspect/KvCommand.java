@@ -33,7 +33,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.paths.PathCorrections;
 
 /** Prints the KV secrets of a snapshot. */
-@Traits({Trait.CHANGES_NO_CLUSTER, Trait.MAY_GUESS_STACK})
+@Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.MAY_GUESS_STACK})
 @Command(
     name = "kv",
     mixinStandardHelpOptions = true,
@@ -46,7 +46,7 @@ public record KvCommand(CommandContext context) {
   private static final Gson GSON =
       new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().serializeNulls().create();
 
-  @Traits({Trait.CHANGES_NO_CLUSTER, Trait.READS_VAULT_VARIABLES, Trait.READS_HISTORY})
+  @Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.READS_VAULT_VARIABLES, Trait.HAS_HISTORY_OPTION})
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
@@ -68,11 +68,11 @@ public record KvCommand(CommandContext context) {
     snapshot.warnIfSnapshotFiles(context, List.of(path));
     try (TemporarySnapshot file = snapshot.fetch(context);
         OpenSnapshot openSnapshot = snapshot.open(context, file)) {
-      String strippedPath = SecretPathConverter.strip(path);
+      String strippedPath = SecretPathConverter.normalize(path);
       String namespacePrefix =
           openSnapshot.leadingNamespacesOf(context.namespace(), strippedPath + "/");
       String pathInNamespace =
-          SecretPathConverter.strip((strippedPath + "/").substring(namespacePrefix.length()));
+          SecretPathConverter.normalize((strippedPath + "/").substring(namespacePrefix.length()));
       boolean isEmpty =
           json
               ? printJsonAndCheckEmpty(openSnapshot, namespacePrefix, pathInNamespace)
@@ -117,7 +117,7 @@ public record KvCommand(CommandContext context) {
    */
   private KvSecretReader secrets(OpenSnapshot snapshot, String namespacePrefix) throws IOException {
     return new KvSecretReader(
-        snapshot.namespace(SecretPathConverter.strip(userNamespacePrefix() + namespacePrefix)));
+        snapshot.namespace(SecretPathConverter.normalize(userNamespacePrefix() + namespacePrefix)));
   }
 
   private String userNamespacePrefix() {
@@ -139,7 +139,7 @@ public record KvCommand(CommandContext context) {
     }
   }
 
-  @Traits({Trait.CHANGES_NO_CLUSTER, Trait.READS_VAULT_VARIABLES, Trait.READS_HISTORY})
+  @Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.READS_VAULT_VARIABLES, Trait.HAS_HISTORY_OPTION})
   @Command(
       name = "get",
       mixinStandardHelpOptions = true,
@@ -225,7 +225,7 @@ public record KvCommand(CommandContext context) {
       if (path.equals(path.strip())) {
         throw missing;
       }
-      return secrets.read(SecretPathConverter.strip(path), version);
+      return secrets.read(SecretPathConverter.normalize(path), version);
     }
   }
 

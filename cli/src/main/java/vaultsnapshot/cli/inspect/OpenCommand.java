@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import vaultsnapshot.cli.cluster.WarningTexts;
+import vaultsnapshot.cli.cluster.RestoreWarningTexts;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.Deadlines;
 import vaultsnapshot.cli.context.ExitCode;
@@ -40,7 +40,7 @@ import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
 import vaultsnapshot.recovery.snapshot.origin.SnapshotOrigin;
 
 /** Opens a snapshot in a temporary server. */
-@Traits({Trait.CHANGES_NO_CLUSTER, Trait.READS_HISTORY, Trait.MAY_GUESS_STACK})
+@Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.HAS_HISTORY_OPTION, Trait.MAY_GUESS_STACK})
 @Command(
     name = "open",
     mixinStandardHelpOptions = true,
@@ -177,14 +177,16 @@ public final class OpenCommand implements Callable<Integer> {
             context,
             snapshotArgument,
             record
-                ? SnapshotSelector.OnUnreadableMatch.FAILS
-                : SnapshotSelector.OnUnreadableMatch.WARNS)) {
+                ? SnapshotSelector.OnUnreadableMatch.FAIL
+                : SnapshotSelector.OnUnreadableMatch.WARN)) {
       context.inform("Snapshot: " + selectedSnapshot.location());
       if (record && !maxAge.isGiven()) {
         warnIfOld(selectedSnapshot);
       }
       SelectedSnapshot watchedSnapshot =
-          testRecorder.map(recorder -> recorder.watch(selectedSnapshot)).orElse(selectedSnapshot);
+          testRecorder
+              .map(recorder -> recorder.withHashRecording(selectedSnapshot))
+              .orElse(selectedSnapshot);
       maxAge.requireRecentEnough(context, selectedSnapshot::takenAt);
       String reportedVersion = selectedSnapshot.reportedVersion().orElse("");
       ServerVersion version =
@@ -202,7 +204,7 @@ public final class OpenCommand implements Callable<Integer> {
       }
       testRecorder.ifPresent(recorder -> recorder.recordServerVersion(installedServer));
       try (TemporarySnapshot file = TemporarySnapshot.unpack(context, watchedSnapshot);
-          OpenSnapshot source = spareKey.open(context, file.postponeRaftIndexCheckIfExternal())) {
+          OpenSnapshot source = spareKey.open(context, file.postponeChecksIfFromHistory())) {
         // Decrypt every storage record to find damage. The temporary server gets no leases and
         // reads few records, so a successful start proves little.
         RecordCheck recordCheck = RecordCheck.of(source);
@@ -220,7 +222,7 @@ public final class OpenCommand implements Callable<Integer> {
           RewriteReport report =
               server.load(
                   source, ServerVersion.of(source).withReportedVersion(reportedVersion), deadline);
-          WarningTexts.formatRewriteReport(report, ListLimit.UNLIMITED)
+          RestoreWarningTexts.formatRewriteReport(report, ListLimit.UNLIMITED)
               .lines()
               .forEach(context::inform);
           context.inform(

@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import vaultsnapshot.recovery.inspect.diff.Scope;
+import vaultsnapshot.recovery.inspect.diff.DiffScope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -50,8 +50,8 @@ final class PathFilter {
     }
   }
 
-  Scope scope() {
-    return new Scope(FullPath.namespacePrefix(namespace), paths);
+  DiffScope scope() {
+    return new DiffScope(FullPath.namespacePrefix(namespace), paths);
   }
 
   /** Returns what the typed URLs and API paths probably mean, in the snapshots compared so far. */

@@ -54,7 +54,7 @@ final class RestoreTestRecorder {
       return new RestoreTestRecorder(context, Optional.empty());
     }
     if (SnapshotFile.findPath(snapshot).isPresent()
-        || CatalogConnection.otherToolsObjectKey(snapshot).isPresent()) {
+        || CatalogConnection.foreignObjectKey(snapshot).isPresent()) {
       throw new InvalidInputException(
           "--record works only with this tool's backups in S3. Choose a snapshot from 'vault-snapshot list', add --history for another tool's backups, or omit --record to run the test without saving its result");
     }
@@ -63,7 +63,9 @@ final class RestoreTestRecorder {
       Optional<AwsAccount> stackAccount =
           context.clusterChoice().accountOf(connection.settings().bucket());
       AwsAccount account =
-          stackAccount.isPresent() ? stackAccount.get() : AwsAccount.ofShell(context.aws());
+          stackAccount.isPresent()
+              ? stackAccount.get()
+              : AwsAccount.fromOptionsOrShell(context.aws());
       return new RestoreTestRecorder(
           context, Optional.of(new ClusterMetrics(account, connection.settings().cluster())));
     }
@@ -98,7 +100,7 @@ final class RestoreTestRecorder {
    * Records the snapshot's location, and returns a wrapper that also records its SHA-256 when the
    * test reads it.
    */
-  SelectedSnapshot watch(SelectedSnapshot selected) {
+  SelectedSnapshot withHashRecording(SelectedSnapshot selected) {
     location = selected.location();
     return new HashedSnapshot(selected, hash -> sha256 = hash);
   }

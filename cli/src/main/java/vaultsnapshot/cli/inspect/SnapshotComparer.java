@@ -51,8 +51,8 @@ record SnapshotComparer(
       context.inform("From: " + from.location());
       context.inform("To:   " + to.location());
       try (TemporarySnapshot.Pair files = TemporarySnapshot.unpackBoth(context, from, to)) {
-        TemporarySnapshot fromFile = files.first().postponeRaftIndexCheckIfExternal();
-        TemporarySnapshot toFile = files.second().postponeRaftIndexCheckIfExternal();
+        TemporarySnapshot fromFile = files.first().postponeChecksIfFromHistory();
+        TemporarySnapshot toFile = files.second().postponeChecksIfFromHistory();
 
         boolean isBackwards =
             fromFile.readSealed().takenAt().isAfter(toFile.readSealed().takenAt());
@@ -96,8 +96,7 @@ record SnapshotComparer(
       try (OpenSnapshot liveSnapshot =
               LiveSnapshots.openForReading(context, cluster, clusterFile, gate);
           TemporarySnapshot fromFile = TemporarySnapshot.unpack(context, from);
-          CheckedSnapshot start =
-              openOlder(fromFile.postponeRaftIndexCheckIfExternal(), liveSnapshot)) {
+          CheckedSnapshot start = openOlder(fromFile.postponeChecksIfFromHistory(), liveSnapshot)) {
         OpenSnapshot before =
             DamageWarning.warnAndHide(context, from.location(), start).decrypted();
         OpenSnapshot after = DamageWarning.warnAndHideInCluster(context, liveSnapshot, before);

@@ -20,7 +20,7 @@ public final class HostConfirmation {
    * @param alternativeName a name that is accepted in place of the host name, such as {@code
    *     CLUSTER_NAME}
    */
-  public static void require(
+  public static void requireConfirmed(
       CommandContext context,
       TargetCluster target,
       Optional<String> confirmedHost,

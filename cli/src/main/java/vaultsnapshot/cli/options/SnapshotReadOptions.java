@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Option;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.selection.OtherToolHints;
+import vaultsnapshot.cli.selection.ForeignSnapshotHints;
 import vaultsnapshot.cli.selection.RelativeTimeConverter;
 import vaultsnapshot.cli.selection.SnapshotFile;
 import vaultsnapshot.cli.selection.SnapshotSelector;
@@ -46,7 +46,7 @@ public final class SnapshotReadOptions extends SpareKeyOption {
    */
   public String otherToolsHint(CommandContext context) throws InterruptedException {
     return SnapshotSelector.selectsByTime(argument)
-        ? OtherToolHints.findHint(context).map("\n"::concat).orElse("")
+        ? ForeignSnapshotHints.findHint(context).map("\n"::concat).orElse("")
         : "";
   }
 

@@ -7,7 +7,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import vaultsnapshot.cli.advice.CommandRenderer;
-import vaultsnapshot.cli.cluster.StageTexts;
+import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.cli.context.Trait;
@@ -105,7 +105,7 @@ public final class EndPauseCommand implements Callable<Integer> {
 
     boolean isOpenBao = api.isOpenBao();
     PauseState state = pause.get().end(api);
-    context.print(StageTexts.describePauseState(state, isOpenBao ? "bao" : "vault"));
+    context.print(RestoreStageTexts.describePauseState(state, isOpenBao ? "bao" : "vault"));
     if (pause.get().originalQuotas().isEmpty()) {
       context.print(quotaRecoveryAdvice());
     }
@@ -134,9 +134,9 @@ public final class EndPauseCommand implements Callable<Integer> {
     String change =
         switch (step.action()) {
           case DELETE -> "delete it, because it was only added to block client requests";
-          case OPEN ->
+          case UNBLOCK ->
               "make it unlimited, because its original rate is unknown (set your own rate again afterwards)";
-          case SET_BACK ->
+          case RESET ->
               step.body().has("rate")
                   ? "reset it to %s requests per %s s"
                       .formatted(step.body().get("rate"), step.body().get("interval"))

@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.cli.cluster.StageTexts;
+import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.plan.text.PlanRenderer;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.InFlightRequests;
-import vaultsnapshot.recovery.pause.Activity;
+import vaultsnapshot.recovery.pause.PauseActivity;
 import vaultsnapshot.recovery.pause.PauseListener;
 import vaultsnapshot.recovery.restore.send.RestoreStage;
 
@@ -32,9 +32,9 @@ public final class PauseProgress implements PauseListener {
       // Avoid the word "Restoring", which would suggest that all data is being reverted.
       case SENDING -> "Writing the recovered data. Don't interrupt this.";
       case APPLYING -> "The node accepted the data. Waiting for the node to apply it.";
-      case REPEATING ->
+      case RETRYING_PAUSE ->
           "Starting the recovery over, because continuing would overwrite these writes.";
-      default -> StageTexts.describeStage(stage);
+      default -> RestoreStageTexts.describeStage(stage);
     };
   }
 
@@ -43,14 +43,14 @@ public final class PauseProgress implements PauseListener {
     TextKind kind =
         switch (stage) {
           case SENDING, APPLYING, ENDING_PAUSE -> TextKind.PROGRESS;
-          default -> TextKind.CONSEQUENCE;
+          default -> TextKind.ESSENTIAL;
         };
     context.print(kind, stageMessage(stage));
   }
 
   @Override
   public void onDeadlockGuardUnavailable() {
-    context.warn(StageTexts.NO_DEADLOCK_GUARD_WARNING);
+    context.warn(RestoreStageTexts.NO_DEADLOCK_GUARD_WARNING);
   }
 
   @Override
@@ -68,8 +68,8 @@ public final class PauseProgress implements PauseListener {
   }
 
   @Override
-  public void onAttemptAborted(Activity activity) {
-    context.print(ActivityTexts.abortedAttemptMessage(activity));
+  public void onAttemptAborted(PauseActivity activity) {
+    context.print(PauseActivityTexts.abortedAttemptMessage(activity));
   }
 
   @Override
@@ -88,7 +88,7 @@ public final class PauseProgress implements PauseListener {
         .ifPresent(failure -> context.inform(Failures.message(failure)));
     context.inform(Failures.message(reason));
     if (reason instanceof VaultException.PermissionDenied) {
-      context.warn(StageTexts.END_PAUSE_DENIED_WARNING);
+      context.warn(RestoreStageTexts.END_PAUSE_DENIED_WARNING);
     } else {
       onStage(RestoreStage.WAITING_FOR_NODE);
     }

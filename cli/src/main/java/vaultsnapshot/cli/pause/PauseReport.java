@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.cli.cluster.SafetyBackup;
-import vaultsnapshot.cli.cluster.StageTexts;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.recovery.pause.PauseCheck;
@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.pause.PauseRunner;
 public final class PauseReport implements PauseRunner.Listener {
   private final CommandContext context;
   private final PausePlan plan;
-  private final RunRecord runRecord;
+  private final RunRecorder runRecord;
 
   /**
    * Whether the user has the advice to restore the backup in a file, so that only a failure prints
@@ -32,7 +32,7 @@ public final class PauseReport implements PauseRunner.Listener {
 
   private Optional<Path> backupAwaitingAdvice = Optional.empty();
 
-  public PauseReport(CommandContext context, PausePlan plan, RunRecord runRecord) {
+  public PauseReport(CommandContext context, PausePlan plan, RunRecorder runRecord) {
     this.context = context;
     this.plan = plan;
     this.runRecord = runRecord;
@@ -91,7 +91,7 @@ public final class PauseReport implements PauseRunner.Listener {
       printPendingRestoreAdvice();
     }
     if (result.failure().isPresent()) {
-      context.inform(StageTexts.describeEffect(result.effect()));
+      context.inform(RestoreStageTexts.describeEffect(result.effect()));
     }
   }
 
@@ -109,8 +109,9 @@ public final class PauseReport implements PauseRunner.Listener {
             context.inform(PauseTexts.standbyAdvice(plan.target(), standbyProblem)));
     PauseTexts.standbyRestartNotice(plan).ifPresent(context::inform);
     plan.selfSealedNamespaces()
-        .forEach(namespace -> context.inform(StageTexts.selfSealedNamespacesWarning(namespace)));
-    ActivityTexts.overwrittenWriteWarnings(result.activity()).forEach(context::print);
+        .forEach(
+            namespace -> context.inform(RestoreStageTexts.selfSealedNamespacesWarning(namespace)));
+    PauseActivityTexts.overwrittenWriteWarnings(result.activity()).forEach(context::print);
   }
 
   @Override

@@ -3,8 +3,8 @@ package vaultsnapshot.cli.pause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.cli.cluster.StageTexts;
-import vaultsnapshot.cli.cluster.WarningTexts;
+import vaultsnapshot.cli.cluster.RestoreStageTexts;
+import vaultsnapshot.cli.cluster.RestoreWarningTexts;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.text.PlanRenderer;
 import vaultsnapshot.core.errors.InputProblems;
@@ -27,7 +27,7 @@ public final class PauseTexts {
 
   /** Returns the estimated downtime and the warnings that a plan shows for its pause. */
   public static PlanReport.Downtime downtime(PausePlan plan) {
-    List<String> lines = new ArrayList<>(ScheduleTexts.planWarnings(plan.schedule()));
+    List<String> lines = new ArrayList<>(PauseScheduleTexts.planWarnings(plan.schedule()));
     if (!plan.auditDevices().isEmpty()) {
       lines.add(
           Printable.escapeLine(
@@ -42,12 +42,12 @@ public final class PauseTexts {
       lines.add(
           "Warning: The snapshot's seal key is no longer available, so the file couldn't be checked for tampering. Continue only if you trust where the file came from.");
     }
-    plan.warnings().forEach(warning -> lines.add(WarningTexts.riskAndAdvice(warning)));
+    plan.warnings().forEach(warning -> lines.add(RestoreWarningTexts.riskAndAdvice(warning)));
     plan.unavailableStandbys()
         .forEach(standbyProblem -> lines.add(standbyAdvice(plan.target(), standbyProblem)));
     standbyRestartNotice(plan).ifPresent(lines::add);
     plan.selfSealedNamespaces()
-        .forEach(namespace -> lines.add(StageTexts.selfSealedNamespacesWarning(namespace)));
+        .forEach(namespace -> lines.add(RestoreStageTexts.selfSealedNamespacesWarning(namespace)));
     return new PlanReport.Downtime(
         plan.schedule().expectedDowntime().plusMillis(500).toSeconds(), lines);
   }
@@ -57,7 +57,7 @@ public final class PauseTexts {
    * lasted.
    */
   static String describeEnd(PauseResult result, String program) {
-    String stateMessage = StageTexts.describePauseState(result.pauseState(), program);
+    String stateMessage = RestoreStageTexts.describePauseState(result.pauseState(), program);
     if (result.pauseState().clients() != PauseState.Clients.PAUSE_ENDED
         || result.pauseState().mayBePaused()) {
       return stateMessage;
@@ -94,7 +94,7 @@ public final class PauseTexts {
               + Printable.escapeLine(String.join(", ", plan.target().standbyAddresses().keySet())));
     }
     plan.selfSealedNamespaces()
-        .forEach(namespace -> lines.add(StageTexts.selfSealedNamespacesWarning(namespace)));
+        .forEach(namespace -> lines.add(RestoreStageTexts.selfSealedNamespacesWarning(namespace)));
     return lines;
   }
 

@@ -71,17 +71,17 @@ public record PlanReport(
   /** Whether a run that replaces data backs up the cluster, or why it doesn't. */
   public enum BackupDecision {
     /** The run will take a backup before its first write. */
-    TAKEN,
+    WILL_BE_TAKEN,
     /** The user passed {@code --no-backup}. */
-    SKIPPED,
+    SKIPPED_BY_USER,
     /** The user passed {@code --no-backup}, but the pause always takes one. */
-    ONLY_OF_PAUSE,
+    ONLY_IN_PAUSE,
     /** The token may not take a snapshot. */
     DENIED,
     /** The token has a use limit. */
-    LIMITED_TOKEN,
+    TOKEN_HAS_USE_LIMIT,
     /** The token couldn't be looked up. */
-    UNKNOWN_TOKEN,
+    TOKEN_LOOKUP_FAILED,
     /** The active node can't be reached from this machine. */
     NO_ACTIVE_NODE
   }
@@ -147,6 +147,6 @@ public record PlanReport(
   }
 
   public boolean takesBackup() {
-    return backupDecision.equals(Optional.of(BackupDecision.TAKEN));
+    return backupDecision.equals(Optional.of(BackupDecision.WILL_BE_TAKEN));
   }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.SafeText;
-import vaultsnapshot.cli.approval.PathList;
+import vaultsnapshot.cli.approval.PathsFile;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.tasks.Task;
@@ -98,12 +98,12 @@ record FieldPicker(
 
   /** Splits an answer at spaces, and at the commas that aren't part of a name. */
   static List<String> parseFieldNames(String answer, List<String> offeredFields) {
-    List<String> words = PathList.splitPaths(answer);
+    List<String> words = PathsFile.splitPaths(answer);
     if (offeredFields.containsAll(words)) {
       return words;
     }
     // A plan lists quoted names with commas.
-    return PathList.splitPaths(answer.replaceAll("(['\"]),(\\s|$)", "$1 ")).stream()
+    return PathsFile.splitPaths(answer.replaceAll("(['\"]),(\\s|$)", "$1 ")).stream()
         .flatMap(word ->
             offeredFields.contains(word)
                 ? Stream.of(word)

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
 import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
-import vaultsnapshot.cli.plan.text.Times;
+import vaultsnapshot.cli.plan.text.PlanTimes;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.plan.ItemProblem;
@@ -52,7 +52,7 @@ final class NothingToRecoverAdvice {
           "If the current value is wrong, Vault still has version %d (written %s UTC). To see its plan, run:"
               .formatted(
                   previousVersion.get().number(),
-                  Times.formatWithoutZone(previousVersion.get().writtenAt()));
+                  PlanTimes.formatWithoutZone(previousVersion.get().writtenAt()));
       recovery
           .access()
           .commandRenderer()

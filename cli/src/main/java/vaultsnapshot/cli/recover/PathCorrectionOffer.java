@@ -7,15 +7,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import vaultsnapshot.cli.approval.ClusterAccess;
+import vaultsnapshot.cli.approval.CliClusterConnection;
 import vaultsnapshot.cli.approval.Interaction;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.recover.model.Selection;
-import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.paths.PathCorrection;
 import vaultsnapshot.recovery.snapshot.paths.PathCorrections;
@@ -25,7 +25,8 @@ import vaultsnapshot.recovery.write.api.LiveMounts;
 import vaultsnapshot.recovery.write.api.LiveSecretReader;
 
 /** Offers to recover the items that the user's URLs, API endpoints and policy globs mean. */
-record PathCorrectionOffer(ClusterAccess access, Interaction interaction, RecoveryRequest request) {
+record PathCorrectionOffer(
+    CliClusterConnection access, Interaction interaction, RecoveryRequest request) {
   /**
    * Returns the request with the corrections that the user has accepted. Corrections that can't be
    * offered are only named.
@@ -131,7 +132,7 @@ record PathCorrectionOffer(ClusterAccess access, Interaction interaction, Recove
 
   private boolean canOffer(PathCorrection correction) {
     // An exclusion in the same form as the typed path would no longer match anything.
-    if (!interaction.allows(Interaction.Question.FIX_PATH)
+    if (!interaction.allows(Interaction.Question.CORRECT_PATH)
         || !request.selection().exclusions().isEmpty()) {
       return false;
     }
@@ -143,7 +144,8 @@ record PathCorrectionOffer(ClusterAccess access, Interaction interaction, Recove
     return !interaction.hasYesOption()
         && !interaction.hasConfirmOption()
         && correction.isReachableFrom(request.api().namespace())
-        && request.commandLineSelection().paths().stream().noneMatch(WantedPath::hasOtherTarget)
+        && request.commandLineSelection().paths().stream()
+            .noneMatch(RequestedPath::hasOtherTargetPath)
         && !((request.version().isPresent() || request.secretChoice().isLimitedToFields())
             && correction.correctedPath().isPrefix());
   }

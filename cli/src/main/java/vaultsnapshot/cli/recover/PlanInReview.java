@@ -14,15 +14,15 @@ import vaultsnapshot.recovery.recover.SingleSecret;
  * @param secret the KV secret, if the request names only one
  * @param changeTimeHints when the change was made that the plan reverts, if a search has narrowed
  *     that down
- * @param isOldest whether {@code [o]lder} has searched all older snapshots without finding another
- *     plan
+ * @param hasNoOlderPlan whether {@code [o]lder} has searched all older snapshots without finding
+ *     another plan
  */
 record PlanInReview(
     SnapshotPlan plan,
     Optional<SingleSecret> secret,
     List<Hint> changeTimeHints,
-    LaterEdits laterEdits,
-    boolean isOldest,
+    LaterEditHints laterEdits,
+    boolean hasNoOlderPlan,
     Stage stage) {
 
   /** How far the user has got with the plan. */
@@ -40,7 +40,7 @@ record PlanInReview(
 
   static PlanInReview of(SnapshotPlan plan) {
     return new PlanInReview(
-        plan, Optional.empty(), List.of(), LaterEdits.NONE, false, new Unseen());
+        plan, Optional.empty(), List.of(), LaterEditHints.NONE, false, new Unseen());
   }
 
   Outcome outcome() {
@@ -52,24 +52,24 @@ record PlanInReview(
   }
 
   PlanInReview withStage(Stage newStage) {
-    return new PlanInReview(plan, secret, changeTimeHints, laterEdits, isOldest, newStage);
+    return new PlanInReview(plan, secret, changeTimeHints, laterEdits, hasNoOlderPlan, newStage);
   }
 
   /** Replaces the plan with another from the same snapshot. */
   PlanInReview withPlan(SnapshotPlan newPlan) {
-    return new PlanInReview(newPlan, secret, changeTimeHints, laterEdits, isOldest, stage);
+    return new PlanInReview(newPlan, secret, changeTimeHints, laterEdits, hasNoOlderPlan, stage);
   }
 
   PlanInReview withSecret(Optional<SingleSecret> newSecret) {
-    return new PlanInReview(plan, newSecret, changeTimeHints, laterEdits, isOldest, stage);
+    return new PlanInReview(plan, newSecret, changeTimeHints, laterEdits, hasNoOlderPlan, stage);
   }
 
   PlanInReview withChangeTimeHints(List<Hint> hints) {
-    return new PlanInReview(plan, secret, hints, laterEdits, isOldest, stage);
+    return new PlanInReview(plan, secret, hints, laterEdits, hasNoOlderPlan, stage);
   }
 
-  PlanInReview withLaterEdits(LaterEdits edits) {
-    return new PlanInReview(plan, secret, changeTimeHints, edits, isOldest, stage);
+  PlanInReview withLaterEdits(LaterEditHints edits) {
+    return new PlanInReview(plan, secret, changeTimeHints, edits, hasNoOlderPlan, stage);
   }
 
   PlanInReview asOldest() {

@@ -11,9 +11,9 @@ import vaultsnapshot.cli.selection.SnapshotWithFile;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.InputEndedException;
 import vaultsnapshot.cli.terminal.TextKind;
-import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.RunResult;
-import vaultsnapshot.recovery.recover.SnapshotChoice;
+import vaultsnapshot.recovery.recover.SearchContext;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.seal.UnavailableKeyException;
 import vaultsnapshot.recovery.trust.CheckedSnapshot;
@@ -28,12 +28,12 @@ record RecoverFlow(
     SnapshotRecovery recovery,
     SnapshotOpener opener,
     SearchableHistory history,
-    LeftoverWords leftoverWords) {
+    StrayArguments leftoverWords) {
 
   /** Runs the whole recovery, and returns whether everything was recovered. */
   boolean recover(RecoveryRequest typedRequest) throws IOException, InterruptedException {
-    OutsideExclusions exclusions =
-        OutsideExclusions.checkAgainstCluster(typedRequest, interaction());
+    UnrelatedExclusions exclusions =
+        UnrelatedExclusions.checkAgainstCluster(typedRequest, interaction());
 
     try (TemporarySnapshot file = download()) {
       recovery.gate().checkRaftIndexAndNodes(file.checkResults());
@@ -57,8 +57,8 @@ record RecoverFlow(
     CommandContext context = recovery.context();
     SelectedSnapshot selectedSnapshot =
         SnapshotSelector.select(context, history.snapshotArgument());
-    context.inform(TextKind.SOURCE, "Reading " + selectedSnapshot.location());
-    return TemporarySnapshot.unpackAndCloseOriginal(
+    context.inform(TextKind.SNAPSHOT_IN_USE, "Reading " + selectedSnapshot.location());
+    return TemporarySnapshot.unpackOwningOriginal(
         selectedSnapshot, () -> TemporarySnapshot.unpackAndHash(context, selectedSnapshot));
   }
 
@@ -77,7 +77,7 @@ record RecoverFlow(
       RecoveryRequest typedRequest,
       RetainedVersionOffer.NeedsKeys needsKeys,
       SnapshotWithFile openSnapshot,
-      OutsideExclusions exclusions)
+      UnrelatedExclusions exclusions)
       throws IOException, InterruptedException {
     WalkMessages messages =
         new WalkMessages(recovery, history, typedRequest, openSnapshot.snapshot().namespacePaths());
@@ -86,7 +86,7 @@ record RecoverFlow(
       RecoveryRequest request =
           new PathCorrectionOffer(recovery.access(), interaction(), needsKeys.request())
               .ask(openSnapshot.snapshot());
-      new LeftoverWordCheck(leftoverWords, request, recovery)
+      new StrayArgumentCheck(leftoverWords, request, recovery)
           .requireDoubtfulPathsExist(
               openSnapshot, () -> history.listBefore(openSnapshot.file().location()));
       try (SnapshotWalk walk =
@@ -111,8 +111,8 @@ record RecoverFlow(
     // was saved during a search of older snapshots, they may match only in a newer one.
     Set<String> knownExclusions =
         interaction().appliesSavedPlan() ? request.selection().exclusions() : Set.of();
-    SnapshotChoice choice = new SnapshotChoice(/* isChosenByUser= */ true, knownExclusions);
-    return recovery.plan(request, PathsLeftOut.NOTHING, openSnapshot, choice);
+    SearchContext choice = new SearchContext(/* isChosenByUser= */ true, knownExclusions);
+    return recovery.plan(request, DroppedPaths.NOTHING, openSnapshot, choice);
   }
 
   /** Another tool's history can mix clusters, so a search must stay with the first snapshot's. */

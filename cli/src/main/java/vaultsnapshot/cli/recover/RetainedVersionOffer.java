@@ -64,7 +64,7 @@ record RetainedVersionOffer(
    */
   Outcome offer(Optional<Choice> olderChoice) throws IOException, InterruptedException {
     NeedsKeys needsKeys = new NeedsKeys(request, Optional.empty());
-    if (!recovery.execution().allows(Question.HELD_VERSION)
+    if (!recovery.execution().allows(Question.RETAINED_VERSION)
         || request.commandLineSelection().paths().isEmpty()) {
       return needsKeys;
     }
@@ -101,9 +101,9 @@ record RetainedVersionOffer(
           new Ended(
               new VersionRecovery(recovery, secret, Optional.empty()).recover(version.request()));
       case Answer.OlderSearch olderAnswer -> new NeedsKeys(request, Optional.of(olderAnswer));
-      case Answer.Plain.YES -> new Ended(execution.apply(writePlan.get(), report));
-      case Answer.Plain.NO -> needsKeys;
-      case Answer.Plain _ ->
+      case Answer.Simple.YES -> new Ended(execution.applyWithoutSnapshot(writePlan.get(), report));
+      case Answer.Simple.NO -> needsKeys;
+      case Answer.Simple _ ->
           new Ended(execution.finish(report, RunResult.of(RunResult.Status.CANCELLED)));
     };
   }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.approval.ApprovalPrompt;
 import vaultsnapshot.cli.approval.PlanExecution;
-import vaultsnapshot.cli.approval.Review;
+import vaultsnapshot.cli.approval.ReviewOutcome;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.NoteRenderer;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand;
@@ -21,13 +21,13 @@ final class RetryAdvice {
   private RetryAdvice() {}
 
   /** Reviews and applies a plan from a search, and advises a retry if that fails or is stopped. */
-  static Review reviewAndApply(PlanExecution execution, ApprovalPrompt prompt)
+  static ReviewOutcome reviewAndApply(PlanExecution execution, ApprovalPrompt prompt)
       throws IOException, InterruptedException {
     boolean needsAdvice = true;
     try {
-      Review review = execution.reviewAndApply(prompt);
+      ReviewOutcome review = execution.reviewAndApply(prompt);
       needsAdvice =
-          review instanceof Review.Ended(RunResult result)
+          review instanceof ReviewOutcome.Ended(RunResult result)
               && Stream.concat(
                       prompt.reviewableRun().plan().skipped().stream(), result.remaining().stream())
                   .anyMatch(

@@ -13,7 +13,7 @@ import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.RecordJson;
-import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.api.PlannedLiveVersion;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -58,17 +58,17 @@ final class ReviewableLiveVersion implements ReviewableRun {
   }
 
   @Override
-  public Approval approval(PauseOptions options) {
-    return new Approval(true, Optional.empty());
+  public Confirmations approval(PauseOptions options) {
+    return new Confirmations(true, Optional.empty());
   }
 
   @Override
-  public Optional<TemporarySnapshot> sourceSnapshot() {
+  public Optional<TemporarySnapshot> sourceSnapshotFile() {
     return Optional.empty();
   }
 
   @Override
-  public ReviewableRun replanWithout(PathsLeftOut paths) {
+  public ReviewableRun replanWithout(DroppedPaths paths) {
     return new ReviewableLiveVersion(recovery, plannedRun.replanWithout(paths));
   }
 
@@ -77,6 +77,6 @@ final class ReviewableLiveVersion implements ReviewableRun {
     if (plan().changedAndFailedPaths().noneMatch(path::equals)) {
       throw RecoverArguments.exclusionOutsidePathsError();
     }
-    return replanWithout(PathsLeftOut.excluding(Set.of(path)));
+    return replanWithout(DroppedPaths.excluding(Set.of(path)));
   }
 }

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.cli.approval.ClusterAccess;
+import vaultsnapshot.cli.approval.CliClusterConnection;
 import vaultsnapshot.cli.approval.PauseOptions;
 import vaultsnapshot.cli.approval.ReviewableRun;
 import vaultsnapshot.cli.plan.Hint;
@@ -16,10 +16,10 @@ import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.PlannedRecover;
-import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.trust.PlanWarnings;
 
@@ -34,7 +34,7 @@ record ReviewableRecover(Inputs inputs, PlannedRecover plannedRun) implements Re
    * @param hints advice about the plan's changes, which a plan without changes omits
    */
   record Inputs(
-      ClusterAccess access,
+      CliClusterConnection access,
       PlanReport.Cluster target,
       TemporarySnapshot file,
       PlanWarnings warnings,
@@ -42,7 +42,7 @@ record ReviewableRecover(Inputs inputs, PlannedRecover plannedRun) implements Re
       Optional<String> clusterName,
       boolean hasHistory,
       SkippedPlans skippedPlans,
-      LaterEdits laterEdits,
+      LaterEditHints laterEdits,
       List<Hint> hints) {}
 
   @Override
@@ -85,37 +85,37 @@ record ReviewableRecover(Inputs inputs, PlannedRecover plannedRun) implements Re
   }
 
   @Override
-  public Approval approval(PauseOptions options) throws IOException, InterruptedException {
+  public Confirmations approval(PauseOptions options) throws IOException, InterruptedException {
     // Items that Vault's API could write need a "yes", even if this plan writes them during the
     // pause. The questions then don't depend on how an item is written.
     boolean needsYes = plannedRun.recoveryPlan().hasApiItems() || plannedRun.assumesOverwrite();
     if (plannedRun.recoveryPlan().hasRecordItems()) {
-      return new Approval(needsYes, Optional.of(plannedRun.readTargetCluster()));
+      return new Confirmations(needsYes, Optional.of(plannedRun.readTargetCluster()));
     }
     if (needsYes) {
-      return new Approval(true, Optional.empty());
+      return new Confirmations(true, Optional.empty());
     }
     // The plan has only follow-up repairs, such as those left by an interrupted pause. Accept
     // --confirm in place of a "yes", because a script that repeats that run passes only --confirm.
     return options.confirmedHost().isPresent()
-        ? new Approval(false, Optional.of(TargetCluster.read(inputs.access().logIn())))
-        : new Approval(true, Optional.empty());
+        ? new Confirmations(false, Optional.of(TargetCluster.read(inputs.access().logIn())))
+        : new Confirmations(true, Optional.empty());
   }
 
   @Override
-  public Optional<TemporarySnapshot> sourceSnapshot() {
+  public Optional<TemporarySnapshot> sourceSnapshotFile() {
     return Optional.of(inputs.file());
   }
 
   @Override
-  public ReviewableRun replanWithout(PathsLeftOut paths) throws IOException, InterruptedException {
+  public ReviewableRun replanWithout(DroppedPaths paths) throws IOException, InterruptedException {
     return new ReviewableRecover(inputs, plannedRun.replanWithout(paths));
   }
 
   @Override
   public ReviewableRun excluding(FullPath path) throws IOException, InterruptedException {
     RecoverArguments.requireExclusionUnderPaths(
-        plannedRun.request().selection().paths(), WantedPath.of(path.text()));
+        plannedRun.request().selection().paths(), RequestedPath.of(path.text()));
     return new ReviewableRecover(inputs, plannedRun.replanExcluding(path));
   }
 }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import vaultsnapshot.cli.approval.Interaction;
 import vaultsnapshot.cli.approval.Interaction.Question;
-import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 
 /**
  * Decides when {@code recover} moves on to an older snapshot. Backups continue after an incident,
@@ -24,22 +24,22 @@ final class SearchPolicy {
   /** Why an older snapshot is needed. */
   enum Reason {
     /** The snapshot lacks some of the requested paths. */
-    ABSENT,
+    PATHS_ABSENT,
     /**
      * At some of the requested paths, the snapshot has nothing to recover, usually because it
      * matches the running cluster.
      */
-    MATCHING,
+    PATHS_UNCHANGED,
     /**
      * The plan has nothing to write. Its result ("Nothing was changed") is only printed if the
      * search is declined or finds nothing.
      */
     EMPTY_PLAN,
     /** The user chose {@code [o]lder} at the approval prompt. */
-    DECLINED
+    OLDER_REQUESTED
   }
 
-  record Search(Reason reason, List<WantedPath> paths, int startNumber) {}
+  record Search(Reason reason, List<RequestedPath> paths, int startNumber) {}
 
   /**
    * The state that is carried from one event to the next.
@@ -54,7 +54,7 @@ final class SearchPolicy {
    */
   record State(
       List<Search> pendingSearches,
-      Set<WantedPath> pathsSeenUnchanged,
+      Set<RequestedPath> pathsSeenUnchanged,
       boolean hasAgreedToAbsentSearch,
       boolean isComplete) {
     static final State START = new State(List.of(), Set.of(), false, true);
@@ -67,11 +67,14 @@ final class SearchPolicy {
    * one that a search found.
    */
   record Planned(
-      boolean isEmpty, List<WantedPath> paths, List<WantedPath> matchingPaths, int nextOlderNumber)
+      boolean isEmpty,
+      List<RequestedPath> paths,
+      List<RequestedPath> matchingPaths,
+      int nextOlderNumber)
       implements Event {}
 
   /** The event that the user chose {@code [o]lder} instead of approving the plan. */
-  record OlderRequested(List<WantedPath> paths, int startNumber) implements Event {}
+  record OlderRequested(List<RequestedPath> paths, int startNumber) implements Event {}
 
   /**
    * The event that a plan was shown and then applied, declined or found to be empty.
@@ -82,9 +85,9 @@ final class SearchPolicy {
    */
   record Reviewed(
       Result result,
-      List<WantedPath> absentPaths,
-      List<WantedPath> matchingPaths,
-      List<WantedPath> prefixesNeedingOverwrite,
+      List<RequestedPath> absentPaths,
+      List<RequestedPath> matchingPaths,
+      List<RequestedPath> prefixesNeedingOverwrite,
       int nextOlderNumber)
       implements Event {}
 
@@ -113,7 +116,7 @@ final class SearchPolicy {
      * Missing items under the requested path prefixes were recreated, from a snapshot that was
      * selected by time. Older snapshots may have more items that were deleted earlier.
      */
-    FOLDERS_REFILLED
+    PREFIXES_REFILLED
   }
 
   enum Step {
@@ -125,7 +128,7 @@ final class SearchPolicy {
      * Plan again from the snapshot whose plan the user skipped, because no older snapshot gave a
      * different plan.
      */
-    REPEAT,
+    REPLAN_SKIPPED,
     FINISH
   }
 
@@ -135,18 +138,18 @@ final class SearchPolicy {
     NO_SEARCH_IN_DRY_RUN,
     RESULT_OF_EMPTY_PLAN,
     NOTHING_AT_PATHS,
-    DAMAGE_MAY_BE_OLDER,
+    INCIDENT_MAY_BE_OLDER,
     RUN_AGAIN_FOR_DELETIONS,
     CHOOSE_SNAPSHOT_FOR_DELETIONS
   }
 
-  record Remark(RemarkKind kind, List<WantedPath> paths) {}
+  record Remark(RemarkKind kind, List<RequestedPath> paths) {}
 
   record Transition(State state, List<Remark> remarks, Step step) {}
 
   private final Interaction interaction;
   private final Deque<Search> pendingSearches;
-  private final Set<WantedPath> pathsSeenUnchanged;
+  private final Set<RequestedPath> pathsSeenUnchanged;
   private final List<Remark> remarks = new ArrayList<>();
   private boolean hasAgreedToAbsentSearch;
   private boolean isComplete;
@@ -193,12 +196,12 @@ final class SearchPolicy {
 
   private Step stepAfter(OlderRequested olderRequest) {
     pendingSearches.push(
-        new Search(Reason.DECLINED, olderRequest.paths(), olderRequest.startNumber()));
+        new Search(Reason.OLDER_REQUESTED, olderRequest.paths(), olderRequest.startNumber()));
     return Step.SEARCH;
   }
 
   private Step stepAfter(Reviewed event) {
-    List<WantedPath> absentPaths =
+    List<RequestedPath> absentPaths =
         event.absentPaths().stream().filter(path -> !pathsSeenUnchanged.contains(path)).toList();
     if (event.result() == Result.STOPPED) {
       addRemark(RemarkKind.EXPLAIN_ABSENT, absentPaths);
@@ -206,17 +209,18 @@ final class SearchPolicy {
       return Step.FINISH;
     }
     isComplete &= event.result() != Result.PARTIAL;
-    List<WantedPath> matchingPaths = new ArrayList<>(event.matchingPaths());
+    List<RequestedPath> matchingPaths = new ArrayList<>(event.matchingPaths());
     event.absentPaths().stream().filter(pathsSeenUnchanged::contains).forEach(matchingPaths::add);
     if (mayOfferOlderSnapshots(event.nextOlderNumber()) && event.result() != Result.PARTIAL) {
       matchingPaths.addAll(event.prefixesNeedingOverwrite());
     }
     pathsSeenUnchanged.addAll(matchingPaths);
     if (!matchingPaths.isEmpty()) {
-      pendingSearches.push(new Search(Reason.MATCHING, matchingPaths, event.nextOlderNumber()));
+      pendingSearches.push(
+          new Search(Reason.PATHS_UNCHANGED, matchingPaths, event.nextOlderNumber()));
     }
     if (!absentPaths.isEmpty()) {
-      pendingSearches.push(new Search(Reason.ABSENT, absentPaths, event.nextOlderNumber()));
+      pendingSearches.push(new Search(Reason.PATHS_ABSENT, absentPaths, event.nextOlderNumber()));
     }
     hintAtOlderSnapshots(event, !matchingPaths.isEmpty() || !absentPaths.isEmpty());
     return stepForNextSearch();
@@ -224,12 +228,12 @@ final class SearchPolicy {
 
   private void hintAtOlderSnapshots(Reviewed event, boolean hasMoreSearches) {
     if (event.result() == Result.NOTHING_TO_DO && !interaction.appliesSavedPlan()) {
-      addRemark(RemarkKind.DAMAGE_MAY_BE_OLDER, List.of());
+      addRemark(RemarkKind.INCIDENT_MAY_BE_OLDER, List.of());
     }
     // Point out that older snapshots may have more deleted items. The user could otherwise take
     // "Recovered" to mean that everything under the path is back.
-    if (event.result() == Result.FOLDERS_REFILLED) {
-      if (!interaction.allows(Question.SEARCH_OTHER)) {
+    if (event.result() == Result.PREFIXES_REFILLED) {
+      if (!interaction.allows(Question.SEARCH_FOR_OTHER_PLAN)) {
         addRemark(RemarkKind.CHOOSE_SNAPSHOT_FOR_DELETIONS, List.of());
       } else if (event.nextOlderNumber() > 0 && !hasMoreSearches) {
         addRemark(RemarkKind.RUN_AGAIN_FOR_DELETIONS, List.of());
@@ -241,7 +245,7 @@ final class SearchPolicy {
     if (!response.isYes()) {
       return abandonSearch();
     }
-    hasAgreedToAbsentSearch |= pendingSearches.element().reason() == Reason.ABSENT;
+    hasAgreedToAbsentSearch |= pendingSearches.element().reason() == Reason.PATHS_ABSENT;
     return Step.SEARCH;
   }
 
@@ -253,7 +257,7 @@ final class SearchPolicy {
   private Step afterFailedSearch() {
     isComplete = false;
     Search search = pendingSearches.pop();
-    if (search.reason() == Reason.ABSENT) {
+    if (search.reason() == Reason.PATHS_ABSENT) {
       addRemark(RemarkKind.EXPLAIN_ABSENT, search.paths());
     }
     return stepForNextSearch();
@@ -261,7 +265,9 @@ final class SearchPolicy {
 
   private Step afterExhaustedSearch() {
 
-    return pendingSearches.element().reason() == Reason.DECLINED ? Step.REPEAT : abandonSearch();
+    return pendingSearches.element().reason() == Reason.OLDER_REQUESTED
+        ? Step.REPLAN_SKIPPED
+        : abandonSearch();
   }
 
   private Step stepForNextSearch() {
@@ -269,7 +275,7 @@ final class SearchPolicy {
     if (search == null) {
       return Step.FINISH;
     }
-    if (search.reason() == Reason.MATCHING) {
+    if (search.reason() == Reason.PATHS_UNCHANGED) {
       if (mayOfferOlderSnapshots(search.startNumber())) {
         return Step.ASK;
       }
@@ -282,7 +288,7 @@ final class SearchPolicy {
     if (hasAgreedToAbsentSearch) {
       return Step.SEARCH;
     }
-    return interaction.allows(Question.SEARCH_ABSENT) ? Step.ASK : abandonSearch();
+    return interaction.allows(Question.SEARCH_FOR_ABSENT) ? Step.ASK : abandonSearch();
   }
 
   /**
@@ -291,7 +297,7 @@ final class SearchPolicy {
    */
   private Step abandonSearch() {
     Search search = pendingSearches.pop();
-    if (search.reason() == Reason.ABSENT) {
+    if (search.reason() == Reason.PATHS_ABSENT) {
       isComplete = false;
       addRemark(RemarkKind.EXPLAIN_ABSENT, search.paths());
       if (search.startNumber() > 0 && interaction.isDryRun()) {
@@ -304,10 +310,10 @@ final class SearchPolicy {
   }
 
   private boolean mayOfferOlderSnapshots(int startNumber) {
-    return startNumber > 0 && interaction.allows(Question.SEARCH_OTHER);
+    return startNumber > 0 && interaction.allows(Question.SEARCH_FOR_OTHER_PLAN);
   }
 
-  private void addRemark(RemarkKind kind, List<WantedPath> paths) {
+  private void addRemark(RemarkKind kind, List<RequestedPath> paths) {
     remarks.add(new Remark(kind, paths));
   }
 }

@@ -16,23 +16,23 @@ import vaultsnapshot.recovery.plan.Note;
  *
  * @param verdicts one for each snapshot that it tried, newest first. Only the last can be a find
  */
-record SearchResult(OlderSnapshots candidates, List<Verdict> verdicts) {
-  sealed interface Verdict {}
+record SearchResult(OlderSnapshots candidates, List<SnapshotOutcome> verdicts) {
+  sealed interface SnapshotOutcome {}
 
   /** The snapshot meets the search's goal. It is still open, and the caller closes its plan. */
-  record Found(SnapshotPlan plan) implements Verdict {}
+  record Found(SnapshotPlan plan) implements SnapshotOutcome {}
 
   /**
    * The snapshot was compared, and doesn't meet the goal.
    *
    * @param kvUpgradeAdvice the text for each mount that is KV v1 in it, and has been upgraded since
    */
-  record Rejected(Entry entry, Map<Note, String> kvUpgradeAdvice) implements Verdict {}
+  record Rejected(Entry entry, Map<Note, String> kvUpgradeAdvice) implements SnapshotOutcome {}
 
   /** The snapshot was skipped for its keys or cluster ID. */
-  record OfOtherCluster(Entry entry) implements Verdict {}
+  record OfOtherCluster(Entry entry) implements SnapshotOutcome {}
 
-  record Unreadable() implements Verdict {}
+  record Unreadable() implements SnapshotOutcome {}
 
   Optional<SnapshotPlan> foundPlan() {
     return verdictsOfType(Found.class).stream().map(Found::plan).findFirst();
@@ -86,7 +86,7 @@ record SearchResult(OlderSnapshots candidates, List<Verdict> verdicts) {
         .findFirst();
   }
 
-  private <T extends Verdict> List<T> verdictsOfType(Class<T> kind) {
+  private <T extends SnapshotOutcome> List<T> verdictsOfType(Class<T> kind) {
     return verdicts.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 }

@@ -5,7 +5,7 @@ import java.util.Optional;
 import vaultsnapshot.cli.approval.Choice;
 import vaultsnapshot.cli.approval.Interaction;
 import vaultsnapshot.cli.approval.Interaction.Question;
-import vaultsnapshot.cli.approval.OlderOption;
+import vaultsnapshot.cli.approval.OlderMenuChoice;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.selection.OlderSnapshots;
 import vaultsnapshot.cli.selection.SnapshotHistory;
@@ -66,7 +66,9 @@ final class SearchableHistory implements AutoCloseable {
   /** Lists the snapshots before a plan's, unless a search has already exhausted them. */
   Optional<OlderSnapshots> listBefore(PlanInReview planInReview)
       throws IOException, InterruptedException {
-    return planInReview.isOldest() ? Optional.empty() : listBefore(planInReview.plan().location());
+    return planInReview.hasNoOlderPlan()
+        ? Optional.empty()
+        : listBefore(planInReview.plan().location());
   }
 
   /** Returns the number of the first snapshot that is left to search after a plan's. */
@@ -86,19 +88,19 @@ final class SearchableHistory implements AutoCloseable {
   /** Returns the menu choice {@code [o]lder} for a prompt that precedes the first plan. */
   Optional<Choice> olderChoice(String location) throws IOException, InterruptedException {
     return offersOlderChoice()
-        ? new OlderOption(context, open(), listBefore(location)).choice()
+        ? new OlderMenuChoice(context, open(), listBefore(location)).choice()
         : Optional.empty();
   }
 
   /** Returns the menu choice {@code [o]lder} for a plan's prompt. */
   Optional<Choice> olderChoice(PlanInReview planInReview) throws IOException, InterruptedException {
     return offersOlderChoice()
-        ? new OlderOption(context, open(), listBefore(planInReview)).choice()
+        ? new OlderMenuChoice(context, open(), listBefore(planInReview)).choice()
         : Optional.empty();
   }
 
   private boolean offersOlderChoice() {
-    return interaction.allows(Question.SEARCH_OTHER) && maySearch();
+    return interaction.allows(Question.SEARCH_FOR_OTHER_PLAN) && maySearch();
   }
 
   @Override

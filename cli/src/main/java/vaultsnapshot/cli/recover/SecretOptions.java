@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import picocli.CommandLine.Option;
 import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.recover.model.SecretChoice;
-import vaultsnapshot.recovery.recover.model.WantedPath;
 
 /** The options of {@code recover} that choose fields or a live version of one KV secret. */
 final class SecretOptions {
@@ -29,7 +29,7 @@ final class SecretOptions {
   private Optional<Long> liveVersion = Optional.empty();
 
   /** Validates these options against the command's other arguments. */
-  SecretChoice read(List<WantedPath> paths, Predicate<String> isGiven)
+  SecretChoice read(List<RequestedPath> paths, Predicate<String> isGiven)
       throws InvalidInputException {
     SecretChoice choice =
         new SecretChoice(

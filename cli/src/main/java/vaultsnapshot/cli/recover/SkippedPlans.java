@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.search.SnapshotEdits;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
@@ -68,7 +68,7 @@ final class SkippedPlans {
   /** Returns the items that the next plan is known to recreate with the declined plan's value. */
   private static Set<FullPath> itemsRecreatedAlike(SnapshotPlan skippedPlan, SnapshotPlan nextPlan)
       throws IOException, InterruptedException {
-    List<WantedPath> selectedPaths = nextPlan.plannedRun().recoveryPlan().selectedPaths();
+    List<RequestedPath> selectedPaths = nextPlan.plannedRun().recoveryPlan().selectedPaths();
     Set<FullPath> targets =
         selectedPaths.stream().map(path -> new FullPath(path.target())).collect(Collectors.toSet());
     Set<FullPath> sameItems = pathsRecreatedBy(nextPlan.plannedRun().plan());
@@ -76,11 +76,11 @@ final class SkippedPlans {
     // in the plan can't be compared with paths in the snapshots.
     sameItems.removeIf(item -> Collections.disjoint(targets, item.selfAndParents()));
     try {
-      WantedPath firstPath = selectedPaths.getFirst();
+      RequestedPath firstPath = selectedPaths.getFirst();
       for (Change change :
           SnapshotEdits.between(nextPlan.plannedRun(), skippedPlan.plannedRun()).changes()) {
         boolean hasOtherTarget =
-            firstPath.hasOtherTarget() && change.path().startsWith(firstPath.path());
+            firstPath.hasOtherTargetPath() && change.path().startsWith(firstPath.path());
         new FullPath(hasOtherTarget ? firstPath.targetOf(change.path()) : change.path())
             .selfAndParents()
             .forEach(sameItems::remove);

@@ -10,15 +10,15 @@ import vaultsnapshot.cli.approval.Answer;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
-import vaultsnapshot.cli.plan.text.Times;
+import vaultsnapshot.cli.plan.text.PlanTimes;
 import vaultsnapshot.cli.recover.SearchPolicy.Event;
 import vaultsnapshot.cli.recover.SearchPolicy.Exhausted;
 import vaultsnapshot.cli.recover.SearchPolicy.Reason;
 import vaultsnapshot.cli.recover.SearchPolicy.Remark;
 import vaultsnapshot.cli.recover.SearchPolicy.Search;
 import vaultsnapshot.cli.recover.SearchPolicy.SearchFailed;
+import vaultsnapshot.cli.selection.ForeignSnapshotHints;
 import vaultsnapshot.cli.selection.OlderSnapshots;
-import vaultsnapshot.cli.selection.OtherToolHints;
 import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
@@ -37,7 +37,7 @@ final class WalkMessages {
   private final Set<String> namespaces;
 
   /** Explains what the first plan that ended has lacked. Paths only count as absent after that. */
-  private Optional<AbsentPaths> absentPaths = Optional.empty();
+  private Optional<AbsentPathExplainer> absentPaths = Optional.empty();
 
   /** Whether a search has blamed an upgrade to KV v2, which makes other guesses misleading. */
   private boolean hasFoundKvUpgrade;
@@ -67,7 +67,7 @@ final class WalkMessages {
   void recordPlanEnd(PlanReport report) {
     if (absentPaths.isEmpty()) {
       absentPaths =
-          Optional.of(new AbsentPaths(recovery.execution(), report, !namespaces.isEmpty()));
+          Optional.of(new AbsentPathExplainer(recovery.execution(), report, !namespaces.isEmpty()));
     }
   }
 
@@ -85,10 +85,10 @@ final class WalkMessages {
           plan.matchesCluster()
               && planInReview.outcome().report().hints().isEmpty()
               && planInReview.outcome().report().excludedPaths().isEmpty();
-      case ABSENT ->
+      case PATHS_ABSENT ->
           request.selection().paths().size() == 1
               && absentPaths.orElseThrow().hasOnlyPlainAbsences();
-      case MATCHING, DECLINED -> false;
+      case PATHS_UNCHANGED, OLDER_REQUESTED -> false;
     };
   }
 
@@ -97,7 +97,7 @@ final class WalkMessages {
       throws IOException, InterruptedException {
     context.outputState().drainSnapshotLines();
     Instant takenAt = planInReview.outcome().report().snapshots().getFirst().takenAt();
-    String time = Times.formatWithAge(takenAt, context.clock().instant());
+    String time = PlanTimes.formatWithAge(takenAt, context.clock().instant());
     String snapshot =
         history.snapshotArgument().equals(SnapshotSelector.NEWEST)
             ? "the newest snapshot (" + time + ")"
@@ -108,7 +108,7 @@ final class WalkMessages {
   /** Names the paths that a shown plan has lacked, and returns the search question. */
   String questionAfterPlan(Search search, SnapshotPlan plan)
       throws IOException, InterruptedException {
-    if (search.reason() == Reason.ABSENT) {
+    if (search.reason() == Reason.PATHS_ABSENT) {
       absentPaths.orElseThrow().reportBeforeSearch(search.paths());
     }
     boolean keepsCredentials = !plan.plannedRun().pathsNeedingAttention().isEmpty();
@@ -124,7 +124,7 @@ final class WalkMessages {
       Search search, SearchResult result, RecoveryRequest searchRequest, SnapshotPlan shownPlan)
       throws IOException, InterruptedException {
     // After [o]lder, the user still has a usable plan, so skipped snapshots are no failure.
-    boolean hasPlanToReturnTo = search.reason() == Reason.DECLINED;
+    boolean hasPlanToReturnTo = search.reason() == Reason.OLDER_REQUESTED;
     boolean hasFailed = result.hasSkippedAll() && !hasPlanToReturnTo;
     if (hasFailed) {
       NothingToRecoverAdvice.reportAllSnapshotsSkipped(recovery);
@@ -164,11 +164,11 @@ final class WalkMessages {
    */
   List<Hint> changeTimeHints(Search search, SearchResult result, SnapshotPlan foundPlan)
       throws IOException, InterruptedException {
-    if (search.reason() != Reason.EMPTY_PLAN && search.reason() != Reason.MATCHING) {
+    if (search.reason() != Reason.EMPTY_PLAN && search.reason() != Reason.PATHS_UNCHANGED) {
       return List.of();
     }
     String period =
-        Times.describeInterval(foundPlan.opened().takenAt(), result.oldestRejectedTime());
+        PlanTimes.describeInterval(foundPlan.opened().takenAt(), result.oldestRejectedTime());
     String advice =
         history.listBefore(foundPlan.location()).isPresent() ? " Type o for an earlier one." : "";
     return List.of(Hint.forWholePlan("Reverts a change made %s.%s".formatted(period, advice)));
@@ -198,7 +198,7 @@ final class WalkMessages {
         hasFoundNothingAtSomePath = true;
         texts.reportNothingAtPaths(remark.paths());
       }
-      case DAMAGE_MAY_BE_OLDER -> {
+      case INCIDENT_MAY_BE_OLDER -> {
         hasFoundNothingAtSomePath = true;
         texts.suggestIncidentIsOlder(diffSinceCommand(planInReview.plan()));
         suggestCheckingAccess(planInReview.plan(), request);
@@ -212,7 +212,7 @@ final class WalkMessages {
   /** Points to another tool's snapshots, if ours had nothing for some path. */
   void printClosingHint() throws IOException, InterruptedException {
     if (hasFoundNothingAtSomePath && history.isSelectedByTime()) {
-      OtherToolHints.printHintIfAny(context);
+      ForeignSnapshotHints.printHintIfAny(context);
     }
   }
 

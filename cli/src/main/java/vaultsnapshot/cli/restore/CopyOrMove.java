@@ -83,8 +83,8 @@ Type same or clone: \
                 Printable.escapeLine(String.join(", ", comparison.meta().nodes())),
                 comparison.target().advertisedAddress());
     return switch (context.ask(question, "same or clone").toLowerCase(Locale.ROOT)) {
-      case "same" -> SourceClusterState.IS_GONE;
-      case "clone" -> SourceClusterState.RUNS;
+      case "same" -> SourceClusterState.GONE;
+      case "clone" -> SourceClusterState.STILL_RUNNING;
       default -> SourceClusterState.UNKNOWN;
     };
   }
@@ -99,8 +99,8 @@ Is that cluster still running? (y/n): \
 """
             .formatted(describeOrigin(), forgeryWarning("\n"));
     return switch (context.ask(question, "yes or no").toLowerCase(Locale.ROOT)) {
-      case "y", "yes" -> SourceClusterState.RUNS;
-      case "n", "no" -> SourceClusterState.IS_GONE;
+      case "y", "yes" -> SourceClusterState.STILL_RUNNING;
+      case "n", "no" -> SourceClusterState.GONE;
       default -> SourceClusterState.UNKNOWN;
     };
   }

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.CommandRenderer;
-import vaultsnapshot.cli.cluster.StageTexts;
-import vaultsnapshot.cli.cluster.WarningTexts;
+import vaultsnapshot.cli.cluster.RestoreStageTexts;
+import vaultsnapshot.cli.cluster.RestoreWarningTexts;
 import vaultsnapshot.cli.plan.notes.AccessTexts;
 import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.core.text.Printable;
@@ -43,8 +43,8 @@ final class NextSteps {
     // backup for this cluster, and such a restore keeps all root tokens that the cluster has at
     // that time.
     String rootTokenWarning =
-        comparison.sourceRelation() == ClusterComparison.SourceRelation.TARGET
-                || plan.sourceState() == SourceClusterState.RUNS
+        comparison.sourceRelation() == ClusterComparison.SourceRelation.SAME_CLUSTER
+                || plan.sourceState() == SourceClusterState.STILL_RUNNING
             ? ""
             : "\nIf the snapshot is from another cluster, its root tokens can still work here after a rollback. The rollback prints the commands that revoke them.";
     return "Backed up the current data. "
@@ -94,7 +94,8 @@ final class NextSteps {
       CommandRenderer commands,
       ListLimit listLimit) {
     ClusterComparison comparison = plan.comparison();
-    String rewriteRows = WarningTexts.formatRewriteReport(plan.payload().report(), listLimit);
+    String rewriteRows =
+        RestoreWarningTexts.formatRewriteReport(plan.payload().report(), listLimit);
     boolean isPlainIntoNewCluster = comparison.hasNewClusterOption() && !plan.isRewritten();
     String outcome =
         isPlainIntoNewCluster && result.isSealed()
@@ -129,7 +130,7 @@ final class NextSteps {
     }
     steps.addAll(SettingsTexts.steps(plan, commands));
     steps.addAll(repairSteps);
-    if (plan.sourceState() != SourceClusterState.RUNS) {
+    if (plan.sourceState() != SourceClusterState.STILL_RUNNING) {
       steps.addAll(
           revocations.revivedTokenSteps(
               plan.impact()
@@ -150,7 +151,7 @@ final class NextSteps {
       steps.addAll(ClientTexts.steps(plan.impact().consequences(), lockoutStep, listLimit));
     }
     if (needsSpareKey) {
-      steps.add(NEW_SPARE_KEY_STEP + CommandRenderer.plain().line("spare-key"));
+      steps.add(NEW_SPARE_KEY_STEP + CommandRenderer.withoutInheritedSettings().line("spare-key"));
     }
     return outcome + formatSteps(steps);
   }
@@ -194,7 +195,7 @@ final class NextSteps {
     if (plan.impact().operatorLogin().filter(OperatorLogin::keepsRootTokens).isPresent()) {
       keptCredentials.add("root tokens");
     }
-    if (plan.sourceState() == SourceClusterState.RUNS) {
+    if (plan.sourceState() == SourceClusterState.STILL_RUNNING) {
       return (keptCredentials.isEmpty()
               ? ""
               : "This cluster kept its own %s. ".formatted(String.join(" and ", keptCredentials)))
@@ -216,7 +217,7 @@ final class NextSteps {
   }
 
   private static String headline(RestoreResult result, String rewriteRows) {
-    if (!result.isUsable()) {
+    if (!result.isClusterUsable()) {
       return "The cluster has the snapshot's data, but clients can't use all of it yet. Fix the problems listed here.\n";
     }
     return rewriteRows.isEmpty()
@@ -244,7 +245,7 @@ final class NextSteps {
       return "This snapshot was taken while 'recover' or 'undo' was blocking clients with rate limit quotas. The CLI has reset those quotas, so no action is needed.\n";
     }
     return "This snapshot was taken while 'recover' or 'undo' was blocking clients with rate limit quotas, so the restore brought those quotas back. "
-        + StageTexts.describePauseState(result.pauseState(), plan.target().cliProgram())
+        + RestoreStageTexts.describePauseState(result.pauseState(), plan.target().cliProgram())
         + "\n";
   }
 

@@ -29,7 +29,7 @@ import vaultsnapshot.vault.SystemApi;
 import vaultsnapshot.vault.VaultVariables;
 
 /** Shows and changes the members of a Raft cluster. */
-@Traits({Trait.CHANGES_NO_CLUSTER, Trait.WITHOUT_AWS})
+@Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.WITHOUT_AWS})
 @Command(
     name = "raft",
     mixinStandardHelpOptions = true,
@@ -39,7 +39,7 @@ import vaultsnapshot.vault.VaultVariables;
     synopsisSubcommandLabel = "COMMAND")
 public record RaftCommand(CommandContext context) {
 
-  @Traits({Trait.CHANGES_NO_CLUSTER, Trait.READS_VAULT_VARIABLES})
+  @Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.READS_VAULT_VARIABLES})
   @Command(
       name = "peers",
       mixinStandardHelpOptions = true,

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.recovery.restore.consequences.RevertedCredentials;
 import vaultsnapshot.recovery.restore.consequences.RevertedCredentials.LostKey;
-import vaultsnapshot.recovery.restore.consequences.RevertedCredentials.Repair;
+import vaultsnapshot.recovery.restore.consequences.RevertedCredentials.Recoverability;
 
 /**
  * The commands that a user can run after a restore to recover newer keys and passwords from the
@@ -37,7 +37,7 @@ record RepairTexts(
    * Only OpenBao has namespaces.
    */
   private String removedNamespacesStep() {
-    List<LostKey> keys = credentials.lostKeys(Repair.IN_NEW_NAMESPACE);
+    List<LostKey> keys = credentials.lostKeys(Recoverability.NEEDS_NAMESPACE);
     if (keys.isEmpty()) {
       return "";
     }
@@ -64,7 +64,7 @@ record RepairTexts(
    */
   private String replacedKeyVersionsStep() {
     List<String> paths =
-        credentials.lostKeys(Repair.REPLACES_VERSIONS).stream().map(LostKey::path).toList();
+        credentials.lostKeys(Recoverability.REPLACES_VERSIONS).stream().map(LostKey::path).toList();
     if (paths.isEmpty()) {
       return "";
     }

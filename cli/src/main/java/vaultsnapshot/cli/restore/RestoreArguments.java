@@ -25,7 +25,7 @@ record RestoreArguments(
   /** Checks the value of {@code --confirm}, or asks for the cluster's host name. */
   void requireConfirmation(CommandContext context, ClusterComparison comparison)
       throws IOException, InterruptedException {
-    HostConfirmation.require(
+    HostConfirmation.requireConfirmed(
         context,
         comparison.target(),
         confirmedHost,

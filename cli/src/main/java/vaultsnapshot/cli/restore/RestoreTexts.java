@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import vaultsnapshot.cli.cluster.RestoreStageTexts;
+import vaultsnapshot.cli.cluster.RestoreWarningTexts;
 import vaultsnapshot.cli.cluster.SafetyBackup;
-import vaultsnapshot.cli.cluster.StageTexts;
-import vaultsnapshot.cli.cluster.WarningTexts;
-import vaultsnapshot.cli.plan.text.Times;
+import vaultsnapshot.cli.plan.text.PlanTimes;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.core.text.Amounts;
@@ -23,7 +23,7 @@ import vaultsnapshot.recovery.cluster.PolicyCheck;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.Node;
 import vaultsnapshot.recovery.restore.OperatorLogin;
-import vaultsnapshot.recovery.restore.PlainRestore;
+import vaultsnapshot.recovery.restore.PlainPayload;
 import vaultsnapshot.recovery.restore.RestoreImpact;
 import vaultsnapshot.recovery.restore.RestorePayload;
 import vaultsnapshot.recovery.restore.RestorePlan;
@@ -50,7 +50,7 @@ final class RestoreTexts {
       SelectedSnapshot snapshot,
       Optional<Instant> takenAt,
       RestorePlan plan,
-      DamageTexts damageTexts,
+      DamagedRecordTexts damageTexts,
       Optional<SafetyBackup> backup,
       Optional<String> clusterName,
       boolean listAll,
@@ -69,7 +69,7 @@ final class RestoreTexts {
                 .orElse("None"))
         + warningRow(snapshot, plan, clusterName)
         + damageTexts.planRows()
-        + WarningTexts.formatRewriteReport(report, listLimit)
+        + RestoreWarningTexts.formatRewriteReport(report, listLimit)
         + row("Converted", report.conversions(), listLimit)
         + row(
             "Required",
@@ -81,7 +81,7 @@ final class RestoreTexts {
   static String recap(SelectedSnapshot snapshot, Optional<Instant> takenAt, RestorePlan plan) {
     String source =
         takenAt
-            .map(time -> "the snapshot of " + Times.formatWithAge(time, Instant.now()))
+            .map(time -> "the snapshot of " + PlanTimes.formatWithAge(time, Instant.now()))
             .orElseGet(() -> Printable.escapeLine(snapshot.location()));
 
     List<String> lines = new ArrayList<>();
@@ -93,7 +93,7 @@ final class RestoreTexts {
         .ifPresent(knownConsequences ->
             lines.addAll(
                 new ConsequenceTexts(knownConsequences, false, ListLimit.UNLIMITED).recap()));
-    String lossText = describeLosses(plan, LostItems::summary);
+    String lossText = describeLosses(plan, LostItemTexts::summary);
     lines.add(lossText.isEmpty() ? "" : "Lost: " + lossText);
     lines.add(SettingsTexts.planWarning(plan));
     lines.removeIf(String::isEmpty);
@@ -105,7 +105,7 @@ final class RestoreTexts {
       SelectedSnapshot snapshot,
       Optional<Instant> takenAt,
       RestorePlan plan,
-      DamageTexts damageTexts) {
+      DamagedRecordTexts damageTexts) {
     ClusterComparison comparison = plan.comparison();
     TargetCluster target = plan.target();
     return row(
@@ -118,7 +118,7 @@ final class RestoreTexts {
                     comparison.meta().index()))
         + row(
             "Taken",
-            takenAt.map(time -> Times.formatWithAge(time, Instant.now())).orElse("unknown"))
+            takenAt.map(time -> PlanTimes.formatWithAge(time, Instant.now())).orElse("unknown"))
         + row(
             "Cluster",
             "%s, version %s, %s, Raft index %d"
@@ -143,7 +143,7 @@ final class RestoreTexts {
     return consequences.map(ConsequenceTexts::accessRow).orElse("")
         + row(
             "Lost",
-            describeLosses(plan, LostItems::planText),
+            describeLosses(plan, LostItemTexts::planText),
             impact.isComparedWithTarget() ? "" : genericLossWarnings(plan))
         + consequences
             .map(texts -> texts.rows(hasBackup, impact.backupHasNewerVersion(), plan.isRewritten()))
@@ -166,7 +166,7 @@ final class RestoreTexts {
         sharedAddressWarning(plan),
         unavailableNodesWarning(plan),
         plan.warnings().stream()
-            .map(WarningTexts::riskAndAdvice)
+            .map(RestoreWarningTexts::riskAndAdvice)
             .collect(Collectors.joining("\n")));
   }
 
@@ -219,11 +219,11 @@ final class RestoreTexts {
 
   private static String describeMode(RestorePlan plan) {
     return switch (plan.sourceState()) {
-      case RUNS ->
+      case STILL_RUNNING ->
           "A copy: this cluster gets the snapshot's data, and the source cluster keeps running.";
-      case IS_GONE ->
+      case GONE ->
           switch (plan.comparison().sourceRelation()) {
-            case TARGET -> "";
+            case SAME_CLUSTER -> "";
             case OTHER_NODES ->
                 "A move: this cluster takes over from the snapshot's nodes, which must already be stopped.";
             case OTHER_CLUSTER ->
@@ -233,7 +233,7 @@ final class RestoreTexts {
     };
   }
 
-  private static String describeLosses(RestorePlan plan, Function<LostItems, String> wording) {
+  private static String describeLosses(RestorePlan plan, Function<LostItemTexts, String> wording) {
     ClusterComparison comparison = plan.comparison();
     String laterWritesText =
         plan.impact()
@@ -241,11 +241,11 @@ final class RestoreTexts {
             .flatMap(knownConsequences ->
                 knownConsequences
                     .itemChanges()
-                    .map(items -> new LostItems(items, knownConsequences.accessChanges())))
+                    .map(items -> new LostItemTexts(items, knownConsequences.accessChanges())))
             .map(wording)
             .map(String::strip)
             .orElse("Everything that was written since the snapshot.");
-    if (comparison.sourceRelation() == ClusterComparison.SourceRelation.TARGET) {
+    if (comparison.sourceRelation() == ClusterComparison.SourceRelation.SAME_CLUSTER) {
       return laterWritesText;
     }
     String allDataText =
@@ -260,7 +260,7 @@ final class RestoreTexts {
   }
 
   private static String describeLostLogins(RestorePlan plan) {
-    if (plan.sourceState() == SourceClusterState.RUNS) {
+    if (plan.sourceState() == SourceClusterState.STILL_RUNNING) {
       return "Service tokens will stop working here, except this cluster's own root tokens. If this cluster already is a copy of the same source, its batch tokens can stay valid until they expire.";
     }
     if (!plan.isRewritten()
@@ -285,7 +285,9 @@ final class RestoreTexts {
     return (plan.target().contents().hasNoEngines()
             ? ""
             : "Leases that aren't in the snapshot will be lost. Revoke them before you restore, or Vault will never delete the database and cloud users that it created for them.\n")
-        + (plan.sourceState() == SourceClusterState.RUNS ? "Secret IDs" : "Tokens and secret IDs")
+        + (plan.sourceState() == SourceClusterState.STILL_RUNNING
+            ? "Secret IDs"
+            : "Tokens and secret IDs")
         + " that were revoked after the snapshot will be valid again.";
   }
 
@@ -304,7 +306,7 @@ final class RestoreTexts {
   private static String uncheckedWarning(RestorePlan plan, boolean hasBackup) {
     RestoreImpact impact = plan.impact();
     String reason = impact.skipReason().map(Printable::escapeLine).orElse("");
-    if (impact.isComparedWithTarget() || plan.sourceState() == SourceClusterState.RUNS) {
+    if (impact.isComparedWithTarget() || plan.sourceState() == SourceClusterState.STILL_RUNNING) {
       return reason;
     }
     boolean hasCurrentData =
@@ -377,7 +379,7 @@ final class RestoreTexts {
 
   static String selfSealedNamespacesWarning(RestorePlan plan) {
     return plan.selfSealedNamespaces().stream()
-        .map(StageTexts::selfSealedNamespacesWarning)
+        .map(RestoreStageTexts::selfSealedNamespacesWarning)
         .collect(Collectors.joining("\n"));
   }
 
@@ -391,7 +393,7 @@ final class RestoreTexts {
       return "The snapshot claims this cluster's ID, but has none of this cluster's keys.\n"
           + FORGERY_WARNING;
     }
-    if (comparison.sourceRelation() == ClusterComparison.SourceRelation.TARGET
+    if (comparison.sourceRelation() == ClusterComparison.SourceRelation.SAME_CLUSTER
         || comparison.target().contents().isEmpty()) {
       return "";
     }
@@ -415,14 +417,14 @@ final class RestoreTexts {
    * the affected items.
    */
   private static String compatibilityWarning(ClusterComparison comparison, RestorePayload payload) {
-    if (payload instanceof PlainRestore) {
+    if (payload instanceof PlainPayload) {
       if (comparison.changesProduct()) {
         return "--new-cluster doesn't convert Vault's data for OpenBao, so some engines, keys and policies may not work. Use --move instead.";
       }
       // Warn that the source cluster must be stopped. The snapshot records that cluster's active
       // node, so the target's standbys would contact it, be told that they aren't members, and
       // leave the target cluster.
-      return comparison.sourceRelation() != ClusterComparison.SourceRelation.TARGET
+      return comparison.sourceRelation() != ClusterComparison.SourceRelation.SAME_CLUSTER
               && !comparison.target().isOpenBao()
               && comparison.target().addresses().size() > 1
           ? "Stop the source cluster's nodes before you restore, or use --copy. If those nodes are still running, this cluster's standbys will connect to them and leave this cluster."
@@ -466,7 +468,7 @@ final class RestoreTexts {
         "Warning",
         plan.warnings().stream()
             .filter(TargetWarning::outlastsRestore)
-            .map(WarningTexts::describeRisk)
+            .map(RestoreWarningTexts::describeRisk)
             .toArray(String[]::new));
   }
 
@@ -505,7 +507,7 @@ final class RestoreTexts {
         switch (comparison.sourceRelation()) {
           case OTHER_CLUSTER -> "The snapshot comes from another cluster.";
           case OTHER_NODES -> "The snapshot was taken on other nodes.";
-          case TARGET ->
+          case SAME_CLUSTER ->
               isTestCopy
                   ? "Preparing to restore as a copy."
                   : "The snapshot's encryption keys or format may differ from the cluster's, for example after a rekey, a seal change or an earlier restore.";

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.recovery.restore.RestorePlan;
-import vaultsnapshot.recovery.restore.SettingsImpact;
+import vaultsnapshot.recovery.restore.ServerSettingsImpact;
 import vaultsnapshot.recovery.snapshot.items.Autopilot;
 
 /** The warning and the next steps for the cluster's own encryption key and autopilot settings. */
@@ -19,7 +19,7 @@ final class SettingsTexts {
   }
 
   static List<String> steps(RestorePlan plan, CommandRenderer commands) {
-    SettingsImpact settings = plan.impact().settingsImpact();
+    ServerSettingsImpact settings = plan.impact().settingsImpact();
     String program = plan.target().cliProgram();
     List<String> steps = new ArrayList<>();
     if (settings.revertsKeyRotation()) {

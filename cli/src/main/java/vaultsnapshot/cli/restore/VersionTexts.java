@@ -21,7 +21,7 @@ final class VersionTexts {
     // An upgrade often replaces all nodes, so the cluster's own snapshot can list other ones.
     boolean isInPlace =
         plan.comparison().sourceRelation() != ClusterComparison.SourceRelation.OTHER_CLUSTER
-            && plan.sourceState() != SourceClusterState.RUNS;
+            && plan.sourceState() != SourceClusterState.STILL_RUNNING;
     if (!isInPlace || !snapshotVersion.isOlderThan(plan.target().version())) {
       return "";
     }

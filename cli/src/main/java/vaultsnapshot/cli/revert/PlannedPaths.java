@@ -62,7 +62,7 @@ final class PlannedPaths {
     // A mount's path also selects its tuning.
     FullPath tunedMount = new FullPath(TUNE_PATH_PATTERN.matcher(path.text()).replaceFirst("$1"));
     ItemRef item = new ItemRef(path.text(), path, List.of(tunedMount));
-    return selection.wantsPartOf(path)
+    return selection.selectsPartOf(path)
         || path.selfAndParents().stream()
             .anyMatch(mount -> selection.wantsItemOfDeletedMount(mount, item));
   }

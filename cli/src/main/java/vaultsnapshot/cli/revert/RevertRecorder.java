@@ -12,7 +12,7 @@ import java.util.Set;
 import vaultsnapshot.cli.advice.CliCommand;
 import vaultsnapshot.cli.cluster.LiveSnapshots;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.pause.RunRecord;
+import vaultsnapshot.cli.pause.RunRecorder;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.errors.InputProblems;
@@ -34,8 +34,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * survive. No failure here changes the run's result.
  *
  * <p>A recorder serves one plan. Call {@link #begin}, and then pass the writes to {@link #apply}.
- * If the plan has a pause, {@code begin} does nothing, and the pause calls {@link #beginPause}
- * instead.
+ * If the plan has a pause, {@code begin} does nothing, and the pause calls {@link
+ * #beginWithPauseBackup} instead.
  */
 public final class RevertRecorder {
   private static final String SAVED_BEFORE_WRITES_CAVEAT =
@@ -45,7 +45,7 @@ public final class RevertRecorder {
   private final PlanReport report;
   private final RevertSelection selection;
   private final ManualRevert manualRevert;
-  private final RunRecord runRecord;
+  private final RunRecorder runRecord;
   private final RunFiles files;
 
   /**
@@ -106,7 +106,7 @@ public final class RevertRecorder {
       ClusterConnection cluster,
       PlanReport report,
       Optional<SnapshotMounts> sourceMounts,
-      RunRecord runRecord,
+      RunRecorder runRecord,
       boolean mayWriteFiles) {
     this(
         context,
@@ -124,7 +124,7 @@ public final class RevertRecorder {
       RunFiles files,
       PlanReport report,
       Optional<SnapshotMounts> sourceMounts,
-      RunRecord runRecord,
+      RunRecorder runRecord,
       boolean mayWriteFiles) {
     this.context = context;
     this.files = files;
@@ -182,7 +182,7 @@ public final class RevertRecorder {
    *
    * @param restoreAdvice the advice to restore that backup as a last resort
    */
-  public boolean beginPause(Path backup, String restoreAdvice) {
+  public boolean beginWithPauseBackup(Path backup, String restoreAdvice) {
     firstBackup = new Backup.OfPause(backup, restoreAdvice);
     return saveBeforeWrites();
   }
@@ -222,7 +222,7 @@ public final class RevertRecorder {
       }
       boolean isSaved = save(instructions, List.of(SAVED_BEFORE_WRITES_CAVEAT));
       // A script gets the instructions themselves at the end, and a person only this pointer.
-      if (isSaved && !context.outputMode().printsOnScreen(TextKind.WAY_BACK)) {
+      if (isSaved && !context.outputMode().printsOnScreen(TextKind.REVERT_ADVICE)) {
         pointToFile();
       }
       return isSaved;
@@ -270,9 +270,9 @@ public final class RevertRecorder {
     boolean isSaved = save(instructions, List.of());
 
     // If all went well, a person who knows the file doesn't need its text on the screen too. A
-    // CONSEQUENCE is always printed, and a WAY_BACK only for scripts.
+    // ESSENTIAL is always printed, and REVERT_ADVICE only for scripts.
     boolean wentWell = isSaved && writes.completedNormally() && files.failureMessage().isEmpty();
-    TextKind kind = wentWell && hasPointedToFile ? TextKind.WAY_BACK : TextKind.CONSEQUENCE;
+    TextKind kind = wentWell && hasPointedToFile ? TextKind.REVERT_ADVICE : TextKind.ESSENTIAL;
     instructions.forTerminal(isSaved).forEach(paragraph -> context.print(kind, paragraph));
     files
         .existingDirectory()
@@ -282,7 +282,7 @@ public final class RevertRecorder {
   /** Prints any remarks, and deletes the files that nothing refers to any more. */
   private void endWithoutCommands(RevertInstructions instructions, Writes writes) {
     for (String paragraph : instructions.forTerminal(/* isSaved= */ false)) {
-      context.print(TextKind.CONSEQUENCE, paragraph);
+      context.print(TextKind.ESSENTIAL, paragraph);
     }
 
     // After a failure, keep everything: its warning may have told the user to use the snapshot.
@@ -296,7 +296,7 @@ public final class RevertRecorder {
     Optional<RunDirectory> keptDirectory = files.existingDirectory();
     if (keptDirectory.isPresent()) {
       context.print(
-          TextKind.CONSEQUENCE, deletionAdvice(keptDirectory.get(), /* hasInstructions= */ false));
+          TextKind.ESSENTIAL, deletionAdvice(keptDirectory.get(), /* hasInstructions= */ false));
     }
   }
 

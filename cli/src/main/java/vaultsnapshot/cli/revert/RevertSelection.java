@@ -15,7 +15,7 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
-import vaultsnapshot.recovery.undo.UndoLimits;
+import vaultsnapshot.recovery.undo.UndoLimitations;
 
 /** What the {@code undo} command that reverts a run selects. */
 public record RevertSelection(String namespace, List<PlannedChange> changes) {
@@ -36,11 +36,11 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
   }
 
   List<String> mountsBlockingUndo() {
-    return quotedPathsOf(UndoLimits::movesMountAside);
+    return quotedPathsOf(UndoLimitations::movesMountAside);
   }
 
   List<String> namesBlockingUndo() {
-    return quotedPathsOf(UndoLimits::takesAnotherItemsName);
+    return quotedPathsOf(UndoLimitations::takesAnotherItemsName);
   }
 
   private List<String> quotedPathsOf(Predicate<PlannedChange> isWanted) {
@@ -68,9 +68,9 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
     return new SuggestedUndo(
             beforeSnapshot.toString(),
             afterSnapshot.map(Path::toString),
-            commandLinePathsOf(UndoLimits::needsExactPath),
+            commandLinePathsOf(UndoLimitations::needsExactPath),
             commandLinePathsOf(
-                change -> afterSnapshot.isPresent() && UndoLimits.needsOldCredentials(change)),
+                change -> afterSnapshot.isPresent() && UndoLimitations.needsOldCredentials(change)),
             /* isExact= */ false,
             Exclusions.NONE,
             /* hasPathFile= */ true)

@@ -76,7 +76,7 @@ final class CatalogHistory implements SnapshotHistory {
   @Override
   public Optional<String> describeIgnoredSnapshots(CommandContext context)
       throws InterruptedException {
-    return OtherToolHints.describeUnderClusterPrefix(context, connection);
+    return ForeignSnapshotHints.describeUnderClusterPrefix(context, connection);
   }
 
   @Override

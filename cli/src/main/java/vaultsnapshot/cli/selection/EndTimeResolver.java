@@ -8,7 +8,7 @@ import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.Optional;
 import picocli.CommandLine.TypeConversionException;
-import vaultsnapshot.cli.advice.TypedLine;
+import vaultsnapshot.cli.advice.RawCommandLine;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -18,7 +18,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
  * UTC, but after a FROM with a date, people often mean that date. {@code undo} would then revert
  * the work of all days in between.
  */
-public record EndTimeResolver(TypedLine line, CommandContext context) {
+public record EndTimeResolver(RawCommandLine line, CommandContext context) {
   /** The longest period that plainly ends today, as from yesterday at 23:50 to 08:00. */
   private static final Duration MAX_OVERNIGHT_PERIOD = Duration.ofHours(24);
 
@@ -38,7 +38,7 @@ public record EndTimeResolver(TypedLine line, CommandContext context) {
     if (bareTime.isPresent() && hasDate(typedFrom)) {
       requireClearDay(typedFrom, toIndex, bareTime.get());
     }
-    SplitTimes.requireNoSplitTime(line, context);
+    UnquotedTimes.requireNoSplitTime(line, context);
     try {
       return Optional.of(new RelativeTimeConverter(context.clock()).convert(typedTo));
     } catch (TypeConversionException conversionFailure) {
@@ -75,7 +75,7 @@ public record EndTimeResolver(TypedLine line, CommandContext context) {
             .formatted(line.quotedWord(toIndex));
     if (TimeConverter.isDate(typedFrom)) {
       int fromIndex = line.positionalIndexes().getFirst();
-      TypedLine correctedLine =
+      RawCommandLine correctedLine =
           line.replace(fromIndex, fromIndex, TimeConverter.joinDateAndTime(typedFrom, typedTo))
               .remove(toIndex);
       throw correctedLine.errorWithSuggestion(

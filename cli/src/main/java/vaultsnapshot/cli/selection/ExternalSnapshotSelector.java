@@ -30,7 +30,7 @@ record ExternalSnapshotSelector(CommandContext context, ExternalHistory history)
     checkSkippedFiles(match, onUnreadableMatch);
     NodeMismatch.find(history.storedHistory().tierFolderRules(), chosenFile)
         .map(nodes ->
-            CheckTexts.warningText(HistoryNeighbors.warningAbout(nodes, history.address())))
+            TrustCheckTexts.warningText(HistoryNeighbors.warningAbout(nodes, history.address())))
         .ifPresent(context::warnOnce);
     history.singleSnapshotHint().ifPresent(context::informOnce);
     return history.select(history.entryOf(chosenFile));
@@ -74,7 +74,7 @@ record ExternalSnapshotSelector(CommandContext context, ExternalHistory history)
       TimeMatch match, SnapshotSelector.OnUnreadableMatch onUnreadableMatch)
       throws ExplainedException {
     List<HistoryFile> blockingFiles = match.filesForbiddingFallback();
-    if (onUnreadableMatch == SnapshotSelector.OnUnreadableMatch.FAILS && !blockingFiles.isEmpty()) {
+    if (onUnreadableMatch == SnapshotSelector.OnUnreadableMatch.FAIL && !blockingFiles.isEmpty()) {
       throw new ExplainedException(
           "No snapshot was selected, because a file that can't be read may be a better match: %s\nTo use the snapshot of %s anyway, pass this instead of the time:\n  %s"
               .formatted(

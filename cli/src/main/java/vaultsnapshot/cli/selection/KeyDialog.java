@@ -35,8 +35,8 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
     if (notice instanceof UnsealNotice.UsesSpareKey
         || notice instanceof UnsealNotice.UsedSpareKeyAgain) {
       context.warn(noticeText(notice));
-    } else if (notice instanceof UnsealNotice.UsesServiceKey(String name)) {
-      context.inform(context.outputState().textKindForKey(name), noticeText(notice));
+    } else if (notice instanceof UnsealNotice.UsesExternalKey(String name)) {
+      context.inform(context.outputState().textKindForSealKey(name), noticeText(notice));
     } else {
       context.inform(noticeText(notice));
     }
@@ -44,7 +44,7 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
 
   private static String noticeText(UnsealNotice notice) {
     return switch (notice) {
-      case UnsealNotice.UsesServiceKey(String name) ->
+      case UnsealNotice.UsesExternalKey(String name) ->
           "Decrypting with " + Printable.escapeLine(name);
       case UnsealNotice.NeedsOtherKeys(Instant takenAt) ->
           "The snapshot from %s was sealed with different keys, so the CLI needs those keys too."

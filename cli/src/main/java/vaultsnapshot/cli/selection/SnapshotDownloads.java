@@ -62,7 +62,7 @@ public final class SnapshotDownloads implements AutoCloseable {
         TemporarySnapshot snapshot = Task.await(download.future());
         prefetches.remove(entry);
         download.executor().close();
-        return snapshot.postponeRaftIndexCheck();
+        return snapshot.postponeNeighborChecks();
       } catch (DamagedArchiveException damaged) {
         prefetches.remove(entry);
         download.executor().close();
@@ -73,7 +73,7 @@ public final class SnapshotDownloads implements AutoCloseable {
         cancelPrefetches();
       }
     }
-    return TemporarySnapshot.unpack(context, history.select(entry)).postponeRaftIndexCheck();
+    return TemporarySnapshot.unpack(context, history.select(entry)).postponeNeighborChecks();
   }
 
   private void prefetchIfPossible(Entry nextEntry) throws IOException, InterruptedException {
@@ -97,7 +97,7 @@ public final class SnapshotDownloads implements AutoCloseable {
     prefetches.put(
         nextEntry,
         new Download(
-            thread, thread.submit(() -> TemporarySnapshot.unpackInBackground(context, selected))));
+            thread, thread.submit(() -> TemporarySnapshot.unpackSilently(context, selected))));
   }
 
   /** Cancels the prefetch, and deletes its file. */

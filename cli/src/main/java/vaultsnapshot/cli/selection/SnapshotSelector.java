@@ -30,11 +30,11 @@ public final class SnapshotSelector {
    * selected snapshot.
    */
   public enum OnUnreadableMatch {
-    WARNS,
+    WARN,
     /**
      * For commands that would revert more than the user asked for, or certify the wrong snapshot.
      */
-    FAILS
+    FAIL
   }
 
   private SnapshotSelector() {}
@@ -45,7 +45,7 @@ public final class SnapshotSelector {
    */
   public static SelectedSnapshot select(CommandContext context, String argument)
       throws IOException, InterruptedException {
-    return select(context, argument, OnUnreadableMatch.WARNS);
+    return select(context, argument, OnUnreadableMatch.WARN);
   }
 
   public static SelectedSnapshot select(
@@ -72,7 +72,8 @@ public final class SnapshotSelector {
     Optional<String> zonelessTime =
         TimeConverter.lacksZone(argument)
             ? Optional.of(argument)
-            : RelativeTimeConverter.findBareTime(argument, context.historyOption().arguments());
+            : RelativeTimeConverter.findBareTime(
+                argument, context.historyOption().commandArguments());
     if (zonelessTime.isPresent()) {
       selected
           .takenAt()
@@ -116,7 +117,7 @@ public final class SnapshotSelector {
    */
   public static SelectedSnapshot selectWithoutFormatCheck(CommandContext context, String argument)
       throws IOException, InterruptedException {
-    return selectWithoutFormatCheck(context, argument, OnUnreadableMatch.WARNS);
+    return selectWithoutFormatCheck(context, argument, OnUnreadableMatch.WARN);
   }
 
   private static SelectedSnapshot selectWithoutFormatCheck(
@@ -138,7 +139,7 @@ public final class SnapshotSelector {
       return SnapshotFile.select(file.get());
     }
     CatalogConnection connection = CatalogConnection.openFor(context, argument);
-    Optional<String> otherToolsKey = CatalogConnection.otherToolsObjectKey(argument);
+    Optional<String> otherToolsKey = CatalogConnection.foreignObjectKey(argument);
     return otherToolsKey.isPresent()
         ? SnapshotInBucket.select(connection, otherToolsKey.get())
         : SnapshotInBucket.select(connection, resolveName(context, connection, argument).key());
@@ -154,7 +155,7 @@ public final class SnapshotSelector {
     if (cutoff.isEmpty()) {
       return history.selectAt(history.locate(argument));
     }
-    FutureTime.rejectOrWarnIfFuture(context, argument);
+    FutureTimeCheck.rejectOrWarnIfFuture(context, argument);
     return new ExternalSnapshotSelector(context, history)
         .selectNewestUpTo(cutoff.get(), onUnreadableMatch);
   }
@@ -177,7 +178,7 @@ public final class SnapshotSelector {
           argument.contains("/") || connection.catalog().parseName(argument).isPresent();
       return isName ? connection.parseName(argument) : resolveLabel(context, connection, argument);
     }
-    FutureTime.rejectOrWarnIfFuture(context, argument);
+    FutureTimeCheck.rejectOrWarnIfFuture(context, argument);
     Optional<SnapshotName> newestName =
         new NewestSnapshot(connection.catalog(), context::inform).find(cutoff.get());
     if (newestName.isEmpty()) {
@@ -186,7 +187,8 @@ public final class SnapshotSelector {
               + "\nIf snapshots were deleted, 'vault-snapshot list' shows which ones can be"
               + " undeleted.");
     }
-    OtherToolHints.warnIfCloserSnapshotExists(context, connection, newestName.get(), cutoff.get());
+    ForeignSnapshotHints.warnIfCloserSnapshotExists(
+        context, connection, newestName.get(), cutoff.get());
     return newestName.get();
   }
 
@@ -204,7 +206,7 @@ public final class SnapshotSelector {
             .formatted(
                 cutoff.truncatedTo(ChronoUnit.SECONDS),
                 namesNewestFirst.getLast().key(),
-                OtherToolHints.describeUnderClusterPrefix(context, connection)
+                ForeignSnapshotHints.describeUnderClusterPrefix(context, connection)
                     .map("\n"::concat)
                     .orElse(""));
   }

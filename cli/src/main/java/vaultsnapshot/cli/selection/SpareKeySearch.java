@@ -111,6 +111,6 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> givenKey)
 
   private static boolean isUnderClusterPrefix(SealedSnapshot snapshot) {
     return CatalogConnection.isS3Uri(snapshot.location())
-        && CatalogConnection.otherToolsObjectKey(snapshot.location()).isEmpty();
+        && CatalogConnection.foreignObjectKey(snapshot.location()).isEmpty();
   }
 }

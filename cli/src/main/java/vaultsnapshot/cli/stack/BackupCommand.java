@@ -16,7 +16,7 @@ import vaultsnapshot.stack.BackupInvoker;
 import vaultsnapshot.stack.BackupStack;
 
 /** Invokes the deployed backup function. */
-@Traits(Trait.CHANGES_NO_CLUSTER)
+@Traits(Trait.LEAVES_CLUSTER_UNCHANGED)
 @Command(
     name = "backup",
     mixinStandardHelpOptions = true,

@@ -29,7 +29,7 @@ import vaultsnapshot.stack.status.ClusterStatus;
 import vaultsnapshot.stack.status.HealthProblem;
 
 /** Runs the setup check in the deployed function, and shows its result and the cluster's status. */
-@Traits(Trait.CHANGES_NO_CLUSTER)
+@Traits(Trait.LEAVES_CLUSTER_UNCHANGED)
 @Command(
     name = "check",
     mixinStandardHelpOptions = true,

@@ -106,7 +106,7 @@ final class HealthHistoryTexts {
 
   private static String formatGaps(HealthHistory history) {
     if (history.gaps().isEmpty()) {
-      return history.hasNoGaps() ? "The backups have no gaps." : "There is no data yet.";
+      return history.hasDataAndNoGaps() ? "The backups have no gaps." : "There is no data yet.";
     }
     TextTable table = new TextTable().addRow("GAP", "START (APPROX.)", "END (APPROX.)", "LENGTH");
     for (Gap gap : history.gaps()) {
@@ -120,18 +120,18 @@ final class HealthHistoryTexts {
   }
 
   static String json(
-      List<HealthHistory> histories, List<ClusterStatus> unknownClusters, boolean hasNoGaps) {
+      List<HealthHistory> histories, List<ClusterStatus> unreadableClusters, boolean hasNoGaps) {
     List<JsonObject> clusters = new ArrayList<>();
     for (HealthHistory history : histories) {
       clusters.add(
           Json.of(
               "cluster", history.cluster(),
-              "noGaps", history.hasNoGaps(),
+              "noGaps", history.hasDataAndNoGaps(),
               "maxAgeHours", new BigDecimal(history.maxAgeHours()),
               "gaps", history.gaps().stream().map(RecordJson::toObject).toList(),
               "days", history.days().stream().map(HealthHistoryTexts::json).toList()));
     }
-    for (ClusterStatus status : unknownClusters) {
+    for (ClusterStatus status : unreadableClusters) {
       clusters.add(
           Json.of(
               "cluster", status.cluster(),

@@ -33,12 +33,12 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
 import vaultsnapshot.stack.setup.NetworkKind;
 import vaultsnapshot.stack.setup.Setup;
 import vaultsnapshot.stack.setup.SetupPlan;
-import vaultsnapshot.stack.setup.SetupPlan.Part;
+import vaultsnapshot.stack.setup.SetupPlan.LoginResource;
 import vaultsnapshot.stack.setup.SetupRequest;
 import vaultsnapshot.vault.VaultVariables;
 
 /** Prepares a cluster and {@code samconfig.toml} for {@code sam deploy}. */
-@Traits(Trait.PRECEDES_STACK)
+@Traits(Trait.WITHOUT_CLUSTER_OPTION)
 @Command(
     name = "setup",
     mixinStandardHelpOptions = true,
@@ -133,7 +133,7 @@ public final class SetupCommand implements Callable<Integer> {
           context, shortSummary(plan, settings) + "\nApply these changes?")) {
         String arn = setup.apply(plan);
         context.print(
-            (plan.missingParts().contains(Part.SECRET)
+            (plan.missingParts().contains(LoginResource.SECRET)
                     ? "The new Vault credentials work. They are stored in "
                     : "Done. The Vault credentials are stored in ")
                 + arn);
@@ -150,8 +150,9 @@ public final class SetupCommand implements Callable<Integer> {
               .formatted(
                   buildCommandLine,
                   options,
-                  CommandRenderer.plain().line("check") + options,
-                  CommandRenderer.plain().line("backup") + backupOptions(plan.environment())));
+                  CommandRenderer.withoutInheritedSettings().line("check") + options,
+                  CommandRenderer.withoutInheritedSettings().line("backup")
+                      + backupOptions(plan.environment())));
       return ExitCode.SUCCESS;
     }
   }
@@ -162,10 +163,10 @@ public final class SetupCommand implements Callable<Integer> {
    */
   private SetupPlan askAboutHeaders(SetupPlan plan, GatewayHeaders headers)
       throws IOException, InterruptedException {
-    if (headers.isEmpty() || plan.hasHeaders()) {
+    if (headers.isEmpty() || plan.hasGatewayHeaders()) {
       return plan;
     }
-    if (plan.missingParts().contains(Part.SECRET)) {
+    if (plan.missingParts().contains(LoginResource.SECRET)) {
       context.print(
           "VAULT_HEADERS adds these HTTP headers to your Vault requests: "
               + String.join(", ", headers.valuesByName().keySet()));
@@ -176,7 +177,7 @@ public final class SetupCommand implements Callable<Integer> {
       } else if (context.askYesOrNo(
           "Copy these headers into the Secrets Manager secret of %s? Answer no if they contain a personal token, because backups stop when that token expires."
               .formatted(cluster))) {
-        return plan.withHeaders();
+        return plan.withGatewayHeaders();
       }
     }
     context.inform(
@@ -233,12 +234,12 @@ public final class SetupCommand implements Callable<Integer> {
   private String describePlan(SetupPlan plan, AccountDialog accountDialog, VaultSettings vault)
       throws InvalidInputException {
     TextTable table = new TextTable();
-    for (Part part : Part.values()) {
+    for (LoginResource part : LoginResource.values()) {
       table.addRow(
           plan.missingParts().contains(part) ? "create" : "keep",
           switch (part) {
             case POLICY -> "the policy '%s', which only allows taking snapshots".formatted(role);
-            case LOGIN_METHOD -> "the auth method approle/";
+            case AUTH_METHOD -> "the auth method approle/";
             case ROLE -> "the AppRole '%s'".formatted(role);
             case SECRET ->
                 "the Secrets Manager secret "
@@ -285,12 +286,12 @@ public final class SetupCommand implements Callable<Integer> {
   /** Repeats the essentials, because questions and warnings can push the plan off the screen. */
   private String shortSummary(SetupPlan plan, VaultSettings vault) {
     List<String> createdItems = new ArrayList<>();
-    for (Part part : Part.values()) {
+    for (LoginResource part : LoginResource.values()) {
       if (plan.missingParts().contains(part)) {
         createdItems.add(
             switch (part) {
               case POLICY -> "sys/policies/acl/" + role;
-              case LOGIN_METHOD -> "auth/approle/";
+              case AUTH_METHOD -> "auth/approle/";
               case ROLE -> "auth/approle/role/" + role;
               case SECRET -> "a secret ID of the AppRole '%s'".formatted(role);
             });
@@ -366,7 +367,8 @@ public final class SetupCommand implements Callable<Integer> {
         .ifPresent(skippedCasMessage ->
             context.inform(
                 "Warning: " + skippedCasMessage + ". Setup doesn't store them for the function."));
-    if (vault.clientCertificate().isPresent() && plan.missingParts().contains(Part.SECRET)) {
+    if (vault.clientCertificate().isPresent()
+        && plan.missingParts().contains(LoginResource.SECRET)) {
       context.inform(
           "Warning: Your client certificate isn't copied to the Secrets Manager secret. If Vault requires one, add client_cert and client_key to the secret.");
     }

@@ -62,7 +62,7 @@ final class StackOptions {
       if (sam.environment.isPresent()) {
         throw new InvalidInputException("--stack-name can't be used with --config-env.");
       }
-      AwsAccount account = AwsAccount.ofShell(context.aws());
+      AwsAccount account = AwsAccount.fromOptionsOrShell(context.aws());
       return new ChosenStack(BackupStack.require(account, stackName.get()), Optional.empty());
     }
     boolean hasNoOptions = sam.usesDefaultFile() && sam.environment.isEmpty();
@@ -110,7 +110,7 @@ final class StackOptions {
    * Returns a command to suggest for this stack, which may be one of several that the run covers.
    */
   static String suggestedCommand(String command, BackupStack stack) {
-    return CommandRenderer.plain().inline(command, "--cluster", stack.cluster())
+    return CommandRenderer.withoutInheritedSettings().inline(command, "--cluster", stack.cluster())
         + stack.account().profileChoice().optionsToSuggest();
   }
 }

@@ -27,7 +27,7 @@ import vaultsnapshot.stack.status.StackSearch;
 import vaultsnapshot.stack.status.StatusReader;
 
 /** Shows whether the backups of all clusters are healthy, or their history. */
-@Traits(Trait.CHANGES_NO_CLUSTER)
+@Traits(Trait.LEAVES_CLUSTER_UNCHANGED)
 @Command(
     name = "status",
     mixinStandardHelpOptions = true,
@@ -132,7 +132,7 @@ public final class StatusCommand implements Callable<Integer> {
     boolean hasNoGaps =
         unknownClusters.isEmpty()
             && !histories.isEmpty()
-            && histories.stream().allMatch(HealthHistory::hasNoGaps);
+            && histories.stream().allMatch(HealthHistory::hasDataAndNoGaps);
     if (json) {
       context.printData(HealthHistoryTexts.json(histories, unknownClusters, hasNoGaps));
       return hasNoGaps;

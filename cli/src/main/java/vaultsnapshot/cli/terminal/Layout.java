@@ -107,7 +107,7 @@ public record Layout(int width, Window window) {
     public static final Streams PLAIN = new Streams(Layout.PLAIN, Layout.PLAIN, false);
 
     /** Returns the layouts of a process that doesn't run on a terminal. */
-    public static Streams ofScript() {
+    public static Streams ofNonTerminal() {
       try {
         return new Streams(
             Layout.PLAIN,

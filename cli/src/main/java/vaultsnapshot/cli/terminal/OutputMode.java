@@ -25,10 +25,10 @@ public enum OutputMode {
     }
     return switch (kind) {
       case PROGRESS -> Place.STATUS_LINE;
-      case SOURCE -> Place.HEADER;
-      case CONSEQUENCE -> Place.SCREEN;
+      case SNAPSHOT_IN_USE -> Place.HEADER;
+      case ESSENTIAL -> Place.SCREEN;
       case EXPLANATION -> this == COMPACT ? Place.DETAILS : Place.SCREEN;
-      case WAY_BACK -> Place.REVERT_FILE;
+      case REVERT_ADVICE -> Place.REVERT_FILE;
     };
   }
 

@@ -38,13 +38,13 @@ public final class OutputState {
   }
 
   /** Returns the kind of a text that names a seal key. An unchecked key can reveal a forgery. */
-  public synchronized TextKind textKindForKey(String name) {
+  public synchronized TextKind textKindForSealKey(String name) {
     return checkedKeyIds.stream().anyMatch(id -> name.equals("KMS key " + id))
         ? TextKind.EXPLANATION
-        : TextKind.CONSEQUENCE;
+        : TextKind.ESSENTIAL;
   }
 
-  public synchronized boolean recordIfFirstMention(String line) {
+  public synchronized boolean recordWarningIfNew(String line) {
     return printedWarnings.add(line);
   }
 

@@ -5,11 +5,11 @@ public enum TextKind {
   /** The step that is running. */
   PROGRESS,
   /** The snapshot that is being read. */
-  SOURCE,
+  SNAPSHOT_IN_USE,
   /** A change, loss, downtime, warning or failure. A text without a kind counts as this. */
-  CONSEQUENCE,
+  ESSENTIAL,
   /** Background or an alternative, which the user doesn't need in order to judge the plan. */
   EXPLANATION,
   /** How to revert a run, provided that {@code revert.txt} says so too. */
-  WAY_BACK
+  REVERT_ADVICE
 }

@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import vaultsnapshot.cli.approval.ClusterAccess;
+import vaultsnapshot.cli.approval.CliClusterConnection;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.plan.text.IntervalSummary;
-import vaultsnapshot.cli.selection.OtherToolHints;
+import vaultsnapshot.cli.selection.ForeignSnapshotHints;
 import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.cli.undo.RecentChanges.DatedSnapshot;
 import vaultsnapshot.cli.undo.RecentChanges.Interval;
 import vaultsnapshot.core.text.Amounts;
-import vaultsnapshot.recovery.inspect.diff.Scope;
+import vaultsnapshot.recovery.inspect.diff.DiffScope;
 
 /**
  * Lists the recent intervals between snapshots in which something changed, and asks the user which
@@ -26,10 +26,10 @@ final class IncidentPicker {
       "ROW  ".length() + 2 * "2026-12-24T09:23:00Z  ".length();
 
   private final CommandContext context;
-  private final Scope scope;
+  private final DiffScope scope;
   private final RecentChanges recentChanges;
 
-  IncidentPicker(ClusterAccess access, SnapshotHistory history, Scope scope)
+  IncidentPicker(CliClusterConnection access, SnapshotHistory history, DiffScope scope)
       throws IOException, InterruptedException {
     this.context = access.context();
     this.scope = scope;
@@ -128,7 +128,7 @@ final class IncidentPicker {
           .forEach(correction -> context.inform(correction.advice(context.namespace())));
     }
     if (rows.isEmpty()) {
-      OtherToolHints.printHintIfAny(context);
+      ForeignSnapshotHints.printHintIfAny(context);
     }
     if (recentChanges.countUnreadableAtEnd() > 0) {
       context.warn(

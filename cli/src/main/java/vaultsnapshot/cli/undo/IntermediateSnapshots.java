@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import vaultsnapshot.cli.approval.ClusterAccess;
+import vaultsnapshot.cli.approval.CliClusterConnection;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.undo.DeletedMountOrKey;
  * transit key. Searches nothing if FROM isn't part of a history.
  */
 final class IntermediateSnapshots {
-  private final ClusterAccess access;
+  private final CliClusterConnection access;
   private final OpenSnapshot keyringSnapshot;
   private final SelectedSnapshot fromSnapshot;
   private final Optional<String> toLocation;
@@ -34,7 +34,7 @@ final class IntermediateSnapshots {
    * @param toLocation the location of the TO snapshot; empty for the running cluster
    */
   IntermediateSnapshots(
-      ClusterAccess access,
+      CliClusterConnection access,
       OpenSnapshot keyringSnapshot,
       SelectedSnapshot fromSnapshot,
       Optional<String> toLocation) {
@@ -90,7 +90,7 @@ final class IntermediateSnapshots {
         OpenSnapshot snapshot =
             access
                 .gate()
-                .open(file.postponeRaftIndexCheck(), new KeyChoice.ClusterKeyring(keyringSnapshot))
+                .open(file.postponeNeighborChecks(), new KeyChoice.ClusterKeyring(keyringSnapshot))
                 .decrypted()) {
       return DeletedMountOrKey.presentIn(snapshot, wantedItems);
     } catch (ExplainedException unreadable) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.cli.advice.VaultCommands;
-import vaultsnapshot.cli.approval.ClusterAccess;
+import vaultsnapshot.cli.approval.CliClusterConnection;
 import vaultsnapshot.cli.approval.PauseOptions;
 import vaultsnapshot.cli.approval.ReviewableRun;
 import vaultsnapshot.cli.plan.Hint;
@@ -19,9 +19,9 @@ import vaultsnapshot.cli.plan.suggest.UndoArguments;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.core.text.RecordJson;
+import vaultsnapshot.recovery.plan.DroppedPaths;
+import vaultsnapshot.recovery.plan.EarlierKvVersion;
 import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.plan.FormerVersion;
-import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.trust.PlanWarnings;
@@ -39,7 +39,7 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
    * @param toArgument the TO argument to use in suggested commands; empty for the running cluster
    */
   record Inputs(
-      ClusterAccess access,
+      CliClusterConnection access,
       PlanReport.Cluster target,
       Optional<String> clusterName,
       TemporarySnapshot fromSnapshotFile,
@@ -65,7 +65,7 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
                     ? inputs.access().commandRenderer().withExplicitCluster()
                     : inputs.access().commandRenderer(),
                 SuggestedUndo.of(
-                    arguments, inputs.fromArgument(), inputs.toArgument(), exclusionsAtPrompt()),
+                    arguments, inputs.fromArgument(), inputs.toArgument(), enteredExclusions()),
                 plannedRun.differingPaths(),
                 /* canSuggestInteractiveUndo= */ false))
         .withAddedHints(hints());
@@ -74,7 +74,7 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
   private List<Hint> hints() {
     List<Hint> hints = new ArrayList<>();
     VaultCommands vaultCommands = new VaultCommands(inputs.target().address());
-    for (FormerVersion version : plannedRun.versionsAtStart()) {
+    for (EarlierKvVersion version : plannedRun.incidentStartVersions()) {
       vaultCommands
           .rollbackLine(version.namespace(), version.secretPath(), version.number())
           .ifPresent(command ->
@@ -96,8 +96,8 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
     return hints;
   }
 
-  private Exclusions exclusionsAtPrompt() throws IOException {
-    Set<FullPath> leftOutPaths = plannedRun.selection().pathsLeftOut().all();
+  private Exclusions enteredExclusions() throws IOException {
+    Set<FullPath> leftOutPaths = plannedRun.selection().droppedPaths().all();
     return plannedRun.canExclude(leftOutPaths)
         ? Exclusions.of(leftOutPaths, Set.of())
         : Exclusions.of(Set.of(), leftOutPaths);
@@ -109,17 +109,17 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
   }
 
   @Override
-  public Approval approval(PauseOptions options) {
-    return new Approval(false, Optional.of(plannedRun.targetCluster()));
+  public Confirmations approval(PauseOptions options) {
+    return new Confirmations(false, Optional.of(plannedRun.targetCluster()));
   }
 
   @Override
-  public Optional<TemporarySnapshot> sourceSnapshot() {
+  public Optional<TemporarySnapshot> sourceSnapshotFile() {
     return Optional.of(inputs.fromSnapshotFile());
   }
 
   @Override
-  public ReviewableRun replanWithout(PathsLeftOut paths) throws IOException, InterruptedException {
+  public ReviewableRun replanWithout(DroppedPaths paths) throws IOException, InterruptedException {
     return new ReviewableUndo(inputs, arguments, plannedRun.replanWithout(paths));
   }
 
@@ -133,13 +133,13 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
   }
 
   @Override
-  public RunResult conclude(RunResult writeResult) throws IOException, InterruptedException {
+  public RunResult finalResult(RunResult writeResult) throws IOException, InterruptedException {
     inputs
         .access()
         .context()
         .print(
             TextKind.PROGRESS,
             "Comparing the cluster with the FROM snapshot to verify the result.");
-    return plannedRun.conclude(writeResult);
+    return plannedRun.finalResult(writeResult);
   }
 }

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
-import vaultsnapshot.recovery.snapshot.mounts.AuthKind;
+import vaultsnapshot.recovery.snapshot.mounts.AuthMethodKind;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.vault.DataApi;
 
@@ -58,7 +58,7 @@ public final class LivePolicyHolders {
     JsonObject authMethods = readOrMarkIncomplete("sys/auth");
     for (String path : authMethods.keySet()) {
       String type = Json.text(Json.objectOrEmpty(authMethods, path), "type").orElse("");
-      Optional<AuthKind> kind = AuthKind.of(type);
+      Optional<AuthMethodKind> kind = AuthMethodKind.of(type);
       if (kind.isEmpty()) {
         holders.markIncomplete(AccessChange.IncompleteReason.NEEDS_SNAPSHOT);
         continue;

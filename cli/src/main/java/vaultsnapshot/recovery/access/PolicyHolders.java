@@ -18,13 +18,13 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
-import vaultsnapshot.recovery.snapshot.mounts.AuthKind;
+import vaultsnapshot.recovery.snapshot.mounts.AuthMethodKind;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
 /** Counts the users, roles, entities and groups that have each policy of a namespace. */
 public final class PolicyHolders {
-  private static final List<String> POLICY_FIELDS = AuthKind.allPolicyFields();
+  private static final List<String> POLICY_FIELDS = AuthMethodKind.allPolicyFields();
 
   /** For each policy, how many users, roles, entities and so on have it, by kind. */
   private final Map<PolicyName, Map<String, Integer>> countsByPolicy = new HashMap<>();
@@ -64,7 +64,7 @@ public final class PolicyHolders {
             (key, content) -> {
               ParsedStorageKey parsedKey = keyParser.parse(key);
               if (parsedKey.type().form().isJson()
-                  || parsedKey.type().form() == RecordType.Form.UNKNOWN) {
+                  || parsedKey.type().form() == RecordType.RecordFormat.UNKNOWN) {
                 Json.parseObject(new String(content.read(), UTF_8))
                     .ifPresent(fields -> holders.add(parsedKey.itemName(), fields));
               }

@@ -46,10 +46,11 @@ public record SecretId(String role, String accessor, String metadata, String cre
         prefixes,
         (key, content) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
-          if (parsedKey.type().form() == RecordType.Form.APP_ROLE) {
+          if (parsedKey.type().form() == RecordType.RecordFormat.APP_ROLE) {
             ItemPart role = RecordReader.read(parsedKey, content.read(), now).getFirst();
             role.secretIdPrefix().ifPresent(prefix -> rolePathsByPrefix.put(prefix, role.path()));
-          } else if (parsedKey.type().form() == RecordType.Form.SECRET_ID && isWanted.test(key)) {
+          } else if (parsedKey.type().form() == RecordType.RecordFormat.SECRET_ID
+              && isWanted.test(key)) {
             stored.add(RecordReader.read(parsedKey, content.read(), now).getFirst());
           }
         });

@@ -9,8 +9,8 @@ import java.util.List;
  */
 public interface OperatorRights {
   /**
-   * Returns all steps, with {@link WriteStep#isDenied} set on those for which the token lacks a
-   * permission. A step that is only partly denied may be split in two.
+   * Returns all steps, with {@link WriteStep#isDeniedAtStart} set on those for which the token
+   * lacks a permission. A step that is only partly denied may be split in two.
    */
   List<WriteStep> markDeniedSteps(List<WriteStep> steps) throws IOException, InterruptedException;
 

@@ -15,12 +15,12 @@ public enum Phase {
    * Writes nothing, but checks that the items whose access will change are still as they were when
    * the plan was made.
    */
-  CHECK,
+  CHECK_UNCHANGED,
   /**
    * Takes access away: disables entities, removes group members and aliases, and detaches policies
    * whose text will change.
    */
-  REVOKE,
+  REVOKE_ACCESS,
   /**
    * Writes the auth method roles of which only the list of policies changes, unless they gain a
    * policy whose text the plan changes too.
@@ -35,7 +35,7 @@ public enum Phase {
    * Moves mounts back to their old paths. Policies refer to mounts by path, so this must happen
    * before access is granted again.
    */
-  MOVES,
+  MOUNT_MOVES,
   /**
    * Writes quotas and other settings in {@code sys/}. This follows the mount moves, because a quota
    * refers to its mount by the path that it is moved back to.
@@ -46,10 +46,10 @@ public enum Phase {
    * Attaches the policies that the operator's own entity and groups gain, so that the operator has
    * them for the later phases. Usually the same request also detaches the policies that they lose.
    */
-  OWN_GROUPS,
+  OPERATOR_POLICIES,
   /**
-   * Writes the text of the policies that {@link #OWN_GROUPS} has detached from the operator's
-   * entity and groups.
+   * Writes the text of the policies that {@link #OPERATOR_POLICIES} has detached from the
+   * operator's entity and groups.
    */
   DETACHED_POLICIES,
   /**
@@ -67,13 +67,13 @@ public enum Phase {
    * Adds the operator to groups early, unless {@code IDENTITIES} has yet to create one of those
    * groups or to remove a policy from it.
    */
-  OWN_MEMBERS,
+  OPERATOR_MEMBERSHIPS,
   /** Creates entities and groups, and writes their names, metadata and final policies. */
   IDENTITIES,
-  MEMBERS,
+  MEMBERSHIPS,
   ROLES,
   /** Adds or moves aliases, and enables entities. */
-  LOGINS,
+  ENABLE_LOGINS,
   /**
    * Runs the data writes that had to wait until the operator's token regained a permission, if none
    * of them concerns access.
@@ -83,7 +83,7 @@ public enum Phase {
    * Runs the writes that could take permissions from the operator's own token, and on which no
    * other write depends. See {@link WriteOrder}.
    */
-  OWN_ACCESS;
+  OPERATOR_ACCESS_LOSS;
 
   /**
    * Returns whether this phase's steps are skipped after an access change or mount move has failed
@@ -91,19 +91,20 @@ public enum Phase {
    */
   boolean canBeBlocked() {
     return switch (this) {
-      case PAUSE, CHECK, DATA, MOVES, SYSTEM, DEFERRED_ACCESS, DEFERRED_DATA -> false;
-      case REVOKE,
+      case PAUSE, CHECK_UNCHANGED, DATA, MOUNT_MOVES, SYSTEM, DEFERRED_ACCESS, DEFERRED_DATA ->
+          false;
+      case REVOKE_ACCESS,
           ROLE_POLICIES,
           POLICIES,
-          OWN_GROUPS,
+          OPERATOR_POLICIES,
           DETACHED_POLICIES,
           DEFERRED_POLICIES,
-          OWN_MEMBERS,
+          OPERATOR_MEMBERSHIPS,
           IDENTITIES,
-          MEMBERS,
+          MEMBERSHIPS,
           ROLES,
-          LOGINS,
-          OWN_ACCESS ->
+          ENABLE_LOGINS,
+          OPERATOR_ACCESS_LOSS ->
           true;
     };
   }

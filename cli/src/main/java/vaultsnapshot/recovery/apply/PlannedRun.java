@@ -9,7 +9,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
 /**
  * A planned {@code recover} or {@code undo}. To apply it, run {@code writePlan()} with a {@link
- * PlanRunner}, and pass the runner's result to {@link #conclude}.
+ * PlanRunner}, and pass the runner's result to {@link #finalResult}.
  */
 public interface PlannedRun<R> extends Replannable<R> {
   WritePlan writePlan();
@@ -30,7 +30,7 @@ public interface PlannedRun<R> extends Replannable<R> {
    * Deletes the local copy of the running cluster's snapshot, to free disk space for the snapshots
    * that a pause takes. The run can't be planned again afterwards.
    */
-  void deleteClusterSnapshot() throws IOException;
+  void deleteTemporarySnapshot() throws IOException;
 
   /**
    * Returns the command's final result. {@code recover} adds the items that the plan has skipped,
@@ -38,5 +38,5 @@ public interface PlannedRun<R> extends Replannable<R> {
    *
    * @param writeResult the result of the {@code PlanRunner}
    */
-  RunResult conclude(RunResult writeResult) throws IOException, InterruptedException;
+  RunResult finalResult(RunResult writeResult) throws IOException, InterruptedException;
 }

@@ -26,13 +26,13 @@ record SentWrite(Optional<ExplainedException> error, WriteTracker tracker) {
   }
 
   /** Returns whether the item's state settles what this write did to it. */
-  boolean isEffectKnown(Probe.ItemState stateAfter) {
+  boolean isEffectKnown(WriteProbe.ItemState stateAfter) {
     return switch (stateAfter) {
-      case Probe.Done _ -> true;
+      case WriteProbe.Done _ -> true;
       // The old state can come from a lagging standby, or precede a write that is on its way.
-      case Probe.Pending _ -> !wasAnyRequestAccepted() && !tracker.mayHaveWriteInFlight();
+      case WriteProbe.Pending _ -> !wasAnyRequestAccepted() && !tracker.mayHaveWriteInFlight();
       // If a proxy sent the write twice, check-and-set may have refused only the second one.
-      case Probe.Changed _ -> wasAnyRequestAccepted() || !tracker.hasCasConflict();
+      case WriteProbe.Changed _ -> wasAnyRequestAccepted() || !tracker.hasCasConflict();
     };
   }
 
@@ -40,7 +40,7 @@ record SentWrite(Optional<ExplainedException> error, WriteTracker tracker) {
    * Returns whether nothing of this failed write was applied. After Vault's refusal, such as a
    * failed check-and-set, any change of the item is someone else's.
    */
-  boolean wasRefused(Probe.ItemState stateAfter) {
+  boolean wasRefused(WriteProbe.ItemState stateAfter) {
     if (wasAnyRequestAccepted()) {
       return false;
     }
@@ -48,15 +48,15 @@ record SentWrite(Optional<ExplainedException> error, WriteTracker tracker) {
       return true;
     }
     // A gateway may have blocked only Vault's response, so the item must still have its old state.
-    return tracker.wasRefusedByGateway() && stateAfter instanceof Probe.Pending;
+    return tracker.wasRefusedByGateway() && stateAfter instanceof WriteProbe.Pending;
   }
 
   /** Returns what the user should know about this failed write, besides its error. */
-  Optional<ItemProblem> findExtraProblem(Probe.ItemState stateAfter) {
+  Optional<ItemProblem> findExtraProblem(WriteProbe.ItemState stateAfter) {
     if (tracker.mayHaveWriteInFlight()) {
       return Optional.of(ItemProblem.MAY_STILL_ARRIVE);
     }
-    if (tracker.hasCasConflict() && stateAfter instanceof Probe.Changed) {
+    if (tracker.hasCasConflict() && stateAfter instanceof WriteProbe.Changed) {
       return Optional.of(ItemProblem.WRITTEN_MEANWHILE);
     }
     return Optional.empty();

@@ -54,7 +54,7 @@ public final class StepWriter {
    * Performs a single write that covers all of the step's changes. Returns whether it has
    * succeeded.
    */
-  public boolean tryWrite(Probe probe) throws IOException, InterruptedException {
+  public boolean tryWrite(WriteProbe probe) throws IOException, InterruptedException {
     return tryWrite(paths, probe);
   }
 
@@ -65,17 +65,18 @@ public final class StepWriter {
    * @throws IOException if Vault no longer responds. This ends the run, so that thousands of writes
    *     don't each have to time out
    */
-  public boolean tryWrite(FullPath path, Probe probe) throws IOException, InterruptedException {
+  public boolean tryWrite(FullPath path, WriteProbe probe)
+      throws IOException, InterruptedException {
     return tryWrite(List.of(requireListed(path)), probe);
   }
 
-  private boolean tryWrite(List<FullPath> itemPaths, Probe probe)
+  private boolean tryWrite(List<FullPath> itemPaths, WriteProbe probe)
       throws IOException, InterruptedException {
     try {
       switch (probe.read()) {
-        case Probe.Pending(IoRunnable write) -> writeAndReadBack(itemPaths, write, probe);
-        case Probe.Changed _ -> throw new ChangedSincePlan();
-        case Probe.Done _ -> {}
+        case WriteProbe.Pending(IoRunnable write) -> writeAndReadBack(itemPaths, write, probe);
+        case WriteProbe.Changed _ -> throw new ChangedSincePlan();
+        case WriteProbe.Done _ -> {}
       }
       succeededPaths.addAll(itemPaths);
       outcomes.markStepSucceeded(itemPaths);
@@ -112,16 +113,16 @@ public final class StepWriter {
    *
    * @throws ExplainedException unless the item has the wanted state
    */
-  private void writeAndReadBack(List<FullPath> itemPaths, IoRunnable write, Probe probe)
+  private void writeAndReadBack(List<FullPath> itemPaths, IoRunnable write, WriteProbe probe)
       throws IOException, InterruptedException {
     SentWrite sentWrite = send(itemPaths, write);
-    Probe.ItemState stateAfter = readBack(sentWrite, probe);
+    WriteProbe.ItemState stateAfter = readBack(sentWrite, probe);
 
     if (sentWrite.isEffectKnown(stateAfter)) {
-      boolean hasLeftOldState = !(stateAfter instanceof Probe.Pending);
+      boolean hasLeftOldState = !(stateAfter instanceof WriteProbe.Pending);
       outcomes.markVerified(itemPaths, hasLeftOldState);
     }
-    if (stateAfter instanceof Probe.Done) {
+    if (stateAfter instanceof WriteProbe.Done) {
       return;
     }
 
@@ -150,18 +151,20 @@ public final class StepWriter {
   }
 
   /** Reads the item's state, after giving a standby time to show what the write may have done. */
-  private Probe.ItemState readBack(SentWrite sentWrite, Probe probe)
+  private WriteProbe.ItemState readBack(SentWrite sentWrite, WriteProbe probe)
       throws IOException, InterruptedException {
     boolean waitsAfterError = outcomes.failureCount() < MAX_FAILURES_TO_WAIT_FOR;
     try {
       if (sentWrite.error().isEmpty() || (waitsAfterError && sentWrite.mayTakeEffectLater())) {
         // The whole write may have worked, so wait for the wanted state.
-        if (pollingClock.pollUntil(MAX_STANDBY_LAG, () -> probe.read() instanceof Probe.Done)) {
-          return Probe.DONE;
+        if (pollingClock.pollUntil(
+            MAX_STANDBY_LAG, () -> probe.read() instanceof WriteProbe.Done)) {
+          return WriteProbe.DONE;
         }
       } else if (waitsAfterError && sentWrite.wasAnyRequestAccepted()) {
         // Only the first requests have worked, so wait for any change.
-        pollingClock.pollUntil(MAX_STANDBY_LAG, () -> !(probe.read() instanceof Probe.Pending));
+        pollingClock.pollUntil(
+            MAX_STANDBY_LAG, () -> !(probe.read() instanceof WriteProbe.Pending));
       }
       // Read once more outside the polling, which ignores errors, so that a failing read is
       // reported.
@@ -178,9 +181,9 @@ public final class StepWriter {
         readFailure);
   }
 
-  private static ExplainedException stillDiffersError(Probe.ItemState stateAfter) {
+  private static ExplainedException stillDiffersError(WriteProbe.ItemState stateAfter) {
     return new ExplainedException(
-        stateAfter instanceof Probe.Changed(String explanation)
+        stateAfter instanceof WriteProbe.Changed(String explanation)
             ? ("Vault accepted the write, but the item still differs from the snapshot. Check whether another client is changing the item, then run the command again. "
                     + explanation)
                 .strip()

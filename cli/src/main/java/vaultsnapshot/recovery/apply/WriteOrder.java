@@ -27,12 +27,13 @@ final class WriteOrder {
   private final boolean defersAccess;
 
   private WriteOrder(List<WriteStep> steps) {
-    operatorGroupSteps = steps.stream().filter(step -> step.phase() == Phase.OWN_GROUPS).toList();
+    operatorGroupSteps =
+        steps.stream().filter(step -> step.phase() == Phase.OPERATOR_POLICIES).toList();
     defersAccess =
         steps.stream()
-            .filter(step -> step.isDenied() && step.changesAccess())
+            .filter(step -> step.isDeniedAtStart() && step.changesAccess())
             .map(WriteStep::phase)
-            .anyMatch(Set.of(Phase.CHECK, Phase.DATA, Phase.SYSTEM)::contains);
+            .anyMatch(Set.of(Phase.CHECK_UNCHANGED, Phase.DATA, Phase.SYSTEM)::contains);
   }
 
   static List<WriteStep> sort(List<WriteStep> steps, PolicySources sources) {
@@ -54,7 +55,7 @@ final class WriteOrder {
     // If a step takes the token's last policy away, make it the very last write. That is only safe
     // for a step in the last phase, because nothing depends on those.
     Optional<WriteStep> lockoutStep = sources.findLockoutStep(sortedSteps);
-    if (lockoutStep.isPresent() && lockoutStep.get().phase() == Phase.OWN_ACCESS) {
+    if (lockoutStep.isPresent() && lockoutStep.get().phase() == Phase.OPERATOR_ACCESS_LOSS) {
       sortedSteps.remove(lockoutStep.get());
       sortedSteps.add(lockoutStep.get());
     }
@@ -65,13 +66,13 @@ final class WriteOrder {
     if (step.phase() == Phase.POLICIES) {
       return phaseOfPolicy(step);
     }
-    if (!step.isDenied()) {
+    if (!step.isDeniedAtStart()) {
       return step.phase();
     }
     return switch (step.phase()) {
-      case CHECK -> step.changesAccess() ? Phase.DEFERRED_ACCESS : Phase.CHECK;
+      case CHECK_UNCHANGED -> step.changesAccess() ? Phase.DEFERRED_ACCESS : Phase.CHECK_UNCHANGED;
       case DATA, SYSTEM -> defersAccess ? Phase.DEFERRED_ACCESS : Phase.DEFERRED_DATA;
-      case OWN_MEMBERS -> Phase.MEMBERS;
+      case OPERATOR_MEMBERSHIPS -> Phase.MEMBERSHIPS;
       default -> step.phase();
     };
   }
@@ -84,7 +85,7 @@ final class WriteOrder {
                 && groupStep.accessGain().overlaps(attachment))) {
       return Phase.POLICIES;
     }
-    if (policyStep.isDenied() || (defersAccess && !policyStep.mayRestoreOperatorAccess())) {
+    if (policyStep.isDeniedAtStart() || (defersAccess && !policyStep.mayRestoreOperatorAccess())) {
       return Phase.DEFERRED_POLICIES;
     }
     return operatorGroupSteps.stream().anyMatch(policyStep::dependsOn)
@@ -98,10 +99,10 @@ final class WriteOrder {
             .filter(otherStep -> otherStep.phase().compareTo(riskyStep.phase()) > 0)
             .filter(otherStep ->
                 otherStep.dependsOn(riskyStep)
-                    || (otherStep.isDenied() && riskyStep.mayRestoreOperatorAccess()))
+                    || (otherStep.isDeniedAtStart() && riskyStep.mayRestoreOperatorAccess()))
             .map(WriteStep::phase)
             .min(Comparator.naturalOrder())
             .map(new TreeSet<>(List.of(Phase.values()))::lower)
-            .orElse(Phase.OWN_ACCESS));
+            .orElse(Phase.OPERATOR_ACCESS_LOSS));
   }
 }

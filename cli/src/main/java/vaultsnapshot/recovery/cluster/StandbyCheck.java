@@ -72,7 +72,7 @@ public record StandbyCheck(VaultSession cluster, TargetCluster target, PollingCl
       boolean hasUniqueAddress = Collections.frequency(target.addresses(), address) == 1;
       String name = standby.getKey() + (hasUniqueAddress ? " (" + address + ")" : "");
       DataApi api =
-          DataApi.of(cluster.withActiveNode(cluster.node().withAddress(address)), "")
+          DataApi.of(cluster.withNode(cluster.node().withAddress(address)), "")
               .withTimeout(RESPONSE_TIMEOUT);
       if (!hasUniqueAddress || !probeIsUnsealed(address)) {
         problems.add(new StandbyProblem(name, false));

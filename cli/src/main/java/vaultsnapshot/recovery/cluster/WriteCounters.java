@@ -65,7 +65,7 @@ public final class WriteCounters implements AutoCloseable {
     /**
      * The token may not make the test writes to its cubbyhole, which prove that the counters work.
      */
-    NO_PROBE,
+    TEST_WRITE_DENIED,
     /**
      * The counters don't show this class's own test requests, or one of the metrics intervals is
      * missing.
@@ -201,7 +201,7 @@ public final class WriteCounters implements AutoCloseable {
       api.write(ClientPause.MARKER_PATH, Json.of("probe", 2));
       api.delete(ClientPause.MARKER_PATH);
     } catch (VaultException writeFailure) {
-      throw new UnusableException(UnusableReason.NO_PROBE);
+      throw new UnusableException(UnusableReason.TEST_WRITE_DENIED);
     }
   }
 

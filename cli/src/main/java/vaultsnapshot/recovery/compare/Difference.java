@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.recovery.access.AccessChange;
+import vaultsnapshot.recovery.plan.EarlierKvVersion;
 import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.plan.FormerVersion;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.WriteTimes;
@@ -28,8 +28,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * @param state whether the item is missing, differs, or needs no write
  * @param liveValuesHash a hash of the item's values in the running cluster, so that a change after
  *     planning is noticed
- * @param remarks the side effects of the write; for {@link State#FINAL}, the reasons why the item
- *     isn't written
+ * @param remarks the side effects of the write; for {@link State#WONT_WRITE}, the reasons why the
+ *     item isn't written
  * @param omissions the parts of the item that aren't recovered, either on purpose or because this
  *     cluster has no equivalent
  * @param problems the parts that won't be recovered or won't work afterwards, and that make the
@@ -46,7 +46,7 @@ public record Difference(
     List<Note> omissions,
     List<Note> problems,
     Set<Mark> marks,
-    Optional<FormerVersion> formerKvVersion,
+    Optional<EarlierKvVersion> formerKvVersion,
     List<FullPath> writtenPaths,
     Optional<List<FieldDiff>> diffFromReplacedItem) {
 
@@ -62,7 +62,7 @@ public record Difference(
      */
     DIFFERENT,
     /** The item differs, and the write would destroy its current value. */
-    LOSES_VALUE,
+    WOULD_DESTROY_VALUE,
     /**
      * The item is the same, so a write would change nothing. If its current value is going to
      * change by itself, a remark says so.
@@ -72,7 +72,7 @@ public record Difference(
      * The item differs, but won't be written, because that is impossible or unnecessary. The
      * remarks say why.
      */
-    FINAL
+    WONT_WRITE
   }
 
   /**
@@ -83,17 +83,17 @@ public record Difference(
      * The running cluster has a different item under the same name, usually because the item was
      * deleted and created again.
      */
-    CREATED_AGAIN,
+    RECREATED,
     /**
      * The write deletes the current entity or group, so that the one from the snapshot can be
      * recovered in its place.
      */
-    DELETES,
+    DELETES_CURRENT,
     /**
      * Writing the item through Vault's API leaves it with a different ID than in the snapshot. A
      * pause would keep the original ID.
      */
-    NEW_ID,
+    GETS_NEW_ID,
 
     /**
      * The write replaces no metadata of an existing KV v2 secret, and its current version is known
@@ -127,7 +127,7 @@ public record Difference(
   }
 
   public static Difference notWrittenBecause(Note reason) {
-    return of(State.FINAL, List.of(reason));
+    return of(State.WONT_WRITE, List.of(reason));
   }
 
   /**
@@ -188,7 +188,7 @@ public record Difference(
   }
 
   /** Returns this difference with the KV version that stays readable after the write. */
-  public Difference withFormerVersion(Optional<FormerVersion> version) {
+  public Difference withFormerVersion(Optional<EarlierKvVersion> version) {
     return new Difference(
         state,
         liveValuesHash,
@@ -250,14 +250,14 @@ public record Difference(
    */
   public Difference asRecreated() {
     if (state == State.SAME) {
-      return withMark(Mark.CREATED_AGAIN);
+      return withMark(Mark.RECREATED);
     }
     return withComparison(
             state,
             liveValuesHash,
             fieldDiffs,
             concatDistinct(List.of(SideEffect.RECREATED.note()), remarks))
-        .withMark(Mark.CREATED_AGAIN);
+        .withMark(Mark.RECREATED);
   }
 
   /**
@@ -271,7 +271,7 @@ public record Difference(
     }
     String text =
         Stream.of(liveValues)
-            .map(StateText::serialize)
+            .map(HashInput::serialize)
             .collect(Collectors.joining("", liveValuesHash + " ", ""));
     byte[] hash = Sha256.newDigest().digest(text.getBytes(UTF_8));
     return withComparison(state, ByteBuffer.wrap(hash).getLong(), fieldDiffs, remarks);
@@ -322,15 +322,15 @@ public record Difference(
     if (hasRemark(SideEffect.MOVES_MOUNT)) {
       return PlannedChange.Action.MOVE;
     }
-    if (marks.contains(Mark.DELETES)) {
+    if (marks.contains(Mark.DELETES_CURRENT)) {
       return PlannedChange.Action.DELETE;
     }
     if ((hasRemark(SideEffect.RECREATED) || hasRemark(SideEffect.RENAMES_KEY))
         && omissions.stream()
             .noneMatch(note ->
                 note.is(MergeSkipReason.KEPT_CREDENTIALS)
-                    || note.is(IntendedOmission.ID_OF_COPY)
-                    || note.is(IntendedOmission.ID_IN_OTHER_CLUSTER))) {
+                    || note.is(OmissionReason.ID_OF_COPY)
+                    || note.is(OmissionReason.ID_IN_OTHER_CLUSTER))) {
       return PlannedChange.Action.REPLACE;
     }
     return state == State.MISSING ? PlannedChange.Action.CREATE : PlannedChange.Action.UPDATE;

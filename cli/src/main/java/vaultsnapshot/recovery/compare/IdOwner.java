@@ -19,7 +19,7 @@ public record IdOwner(Kind kind, String path, NamespacedMount mount, String apiP
     ROLE,
     /**
      * Any other item with an ID: an MFA method, a PKI issuer, a key, or an item that others need by
-     * name (see {@link Dependencies}).
+     * name (see {@link ItemDependencies}).
      */
     OTHER
   }

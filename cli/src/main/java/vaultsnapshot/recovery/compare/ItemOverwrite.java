@@ -46,7 +46,7 @@ final class ItemOverwrite {
     this.currentItem = currentItem;
     this.revertsCredentials = revertsCredentials;
     this.currentPart = currentItem.mainPart().orElseThrow();
-    this.comparison = ItemComparison.backward(oldItem.mainPart().orElseThrow(), currentPart);
+    this.comparison = ItemComparison.laterToEarlier(oldItem.mainPart().orElseThrow(), currentPart);
   }
 
   Write plan() throws IOException {
@@ -58,7 +58,7 @@ final class ItemOverwrite {
       // The current key has only some of the old key's versions, so the write adds the others.
       Difference difference =
           overwriteDifference(settingDiffs, List.of(SideEffect.ADDS_KEY_VERSIONS.note()));
-      return new Write(difference.withMark(Difference.Mark.CREATED_AGAIN), oldRecords());
+      return new Write(difference.withMark(Difference.Mark.RECREATED), oldRecords());
     }
 
     boolean keepsCredentials =
@@ -255,7 +255,7 @@ final class ItemOverwrite {
   }
 
   private static boolean isOverdueOidcKey(StoredItem item, Instant now) {
-    return item.parsedKey().type().form() == RecordType.Form.OIDC_KEY
+    return item.parsedKey().type().form() == RecordType.RecordFormat.OIDC_KEY
         && Json.text(item.fields(), "next_rotation")
             .map(Instant::parse)
             .filter(now::isAfter)
@@ -265,7 +265,7 @@ final class ItemOverwrite {
   private static boolean holdsKeyMaterial(StoredItem item) {
     RecordType type = item.parsedKey().type();
     return type.holdsKeyMaterial()
-        || type.form() == RecordType.Form.OIDC_KEY
+        || type.form() == RecordType.RecordFormat.OIDC_KEY
         || item.parsedKey().relativeKey().equals("config/ca_private_key");
   }
 }

@@ -19,8 +19,8 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
@@ -168,13 +168,14 @@ public final class RecordComparison {
     }
 
     Difference renameDifference =
-        Difference.of(State.LOSES_VALUE, List.of(SideEffect.RENAMES_KEY.noteAbout(newPath)));
+        Difference.of(
+            State.WOULD_DESTROY_VALUE, List.of(SideEffect.RENAMES_KEY.noteAbout(newPath)));
     // Add the remark that the key was created again only if it was. A key that was only rotated is
     // renamed too, if its old versions are requested.
     Difference difference =
         write.difference().hasRemark(SideEffect.RECREATED)
             ? renameDifference.asRecreated()
-            : renameDifference.withMark(Difference.Mark.CREATED_AGAIN);
+            : renameDifference.withMark(Difference.Mark.RECREATED);
     return new RecordComparison(this, new Write(difference, records));
   }
 
@@ -220,7 +221,7 @@ public final class RecordComparison {
             writtenPart.map(IdScanner::referencedBy).orElse(Set.of()))
         .withItemIds(idsBefore, idsAfter)
         .withDependencies(
-            writtenPart.map(part -> Dependencies.idsNeededBy(part, mount)).orElse(Set.of()))
+            writtenPart.map(part -> ItemDependencies.idsNeededBy(part, mount)).orElse(Set.of()))
         .withReplacedItems(current.map(part -> Set.of(part.id())).orElse(Set.of()));
   }
 
@@ -249,7 +250,7 @@ public final class RecordComparison {
     StoredItem item =
         revertsCredentials && oldItem.isPresent() ? oldItem.get() : liveItem.orElseThrow();
     String name = item.parsedKey().relativeKey();
-    if (item.parsedKey().type().form() == RecordType.Form.APP_ROLE) {
+    if (item.parsedKey().type().form() == RecordType.RecordFormat.APP_ROLE) {
       return Json.text(item.fields(), "role_id").map(Secret::new);
     }
     return mount.isAuthMethod() && name.startsWith("user/")
@@ -266,8 +267,8 @@ public final class RecordComparison {
   }
 
   static Difference overwriteDifference(List<FieldDiff> fieldDiffs, List<Note> remarks) {
-    return Difference.ofFields(State.LOSES_VALUE, fieldDiffs)
-        .withRemarks(State.LOSES_VALUE, remarks);
+    return Difference.ofFields(State.WOULD_DESTROY_VALUE, fieldDiffs)
+        .withRemarks(State.WOULD_DESTROY_VALUE, remarks);
   }
 
   /**
@@ -277,14 +278,14 @@ public final class RecordComparison {
   private static Difference differenceOfMissingItem(StoredItem item) {
     RecordType type = item.parsedKey().type();
     List<Note> remarks = new ArrayList<>();
-    if (type.form() == RecordType.Form.UNKNOWN) {
+    if (type.form() == RecordType.RecordFormat.UNKNOWN) {
       remarks.add(SideEffect.UNRECOGNIZED_RECORD.note());
     } else if (item.secretIdCount() > 0) {
       remarks.add(SideEffect.WITH_SECRET_IDS.note(item.secretIdCount()));
     } else if (isStaticRole(item)) {
       remarks.add(SideEffect.ROTATES_PASSWORD.note());
     } else if (!type.fieldRules().credentialFields().isEmpty()
-        && type.form() != RecordType.Form.APP_ROLE
+        && type.form() != RecordType.RecordFormat.APP_ROLE
         && !type.holdsKeyMaterial()) {
       remarks.add(SideEffect.WITH_CREDENTIALS.note());
     }
@@ -293,7 +294,7 @@ public final class RecordComparison {
             .withFields(
                 State.MISSING, FieldDiffs.forRecreatedItem(type.fieldRules(), item.fields()));
     return item.parsedKey().isTransitKey()
-        ? difference.withOmissions(List.of(IntendedOmission.NEWER_KEY_VERSIONS.note()))
+        ? difference.withOmissions(List.of(OmissionReason.NEWER_KEY_VERSIONS.note()))
         : difference;
   }
 }

@@ -27,7 +27,7 @@ public final class ReferenceChange {
   /** The {@link ItemPart#id} of each item in the running cluster that the write replaces. */
   final Set<String> replacedItemIds;
 
-  /** The IDs of the {@link Dependencies} that the item doesn't work without after the write. */
+  /** The IDs of the {@link ItemDependencies} that the item doesn't work without after the write. */
   final Set<String> dependencyIds;
 
   private ReferenceChange(

@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
@@ -25,12 +25,12 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * exist, or if it would remove an ID that a remaining item refers to.
  *
  * <p>Other items may be recovered with references whose targets don't exist. The plan lists those
- * references, and the {@link Dependencies} that stay missing.
+ * references, and the {@link ItemDependencies} that stay missing.
  */
 public final class ReferenceCheck {
   private final Map<String, ReferenceChange> changes;
   private final Function<String, Optional<IdOwner>> oldOwnerLookup;
-  private final ClusterIds clusterIds;
+  private final ItemIdLookup clusterIds;
 
   private final Set<String> createdIds = new HashSet<>();
   private final Set<String> removedIds = new HashSet<>();
@@ -52,7 +52,7 @@ public final class ReferenceCheck {
   private ReferenceCheck(
       Map<String, ReferenceChange> changes,
       Function<String, Optional<IdOwner>> oldOwnerLookup,
-      ClusterIds clusterIds) {
+      ItemIdLookup clusterIds) {
     this.changes = changes;
     this.oldOwnerLookup = oldOwnerLookup;
     this.clusterIds = clusterIds;
@@ -75,7 +75,7 @@ public final class ReferenceCheck {
    *     them up in a fresh snapshot instead
    */
   public static Result run(
-      Map<String, ReferenceChange> changes, IdIndexes indexes, Optional<ClusterIds> apiLookup)
+      Map<String, ReferenceChange> changes, IdIndexes indexes, Optional<ItemIdLookup> apiLookup)
       throws IOException, InterruptedException {
     return changes.isEmpty()
         ? new Result(Map.of(), Map.of(), Map.of())
@@ -88,7 +88,7 @@ public final class ReferenceCheck {
   static Result run(
       Map<String, ReferenceChange> changes,
       Function<String, Optional<IdOwner>> oldOwnerLookup,
-      ClusterIds clusterIds)
+      ItemIdLookup clusterIds)
       throws IOException, InterruptedException {
     ReferenceCheck check = new ReferenceCheck(changes, oldOwnerLookup, clusterIds);
     for (Map.Entry<String, ReferenceChange> change : check.changes.entrySet()) {
@@ -113,7 +113,7 @@ public final class ReferenceCheck {
       Optional<Boolean> targetExists =
           removedIds.contains(id) ? Optional.of(false) : clusterIds.has(id, owner);
       if (targetExists.isEmpty()) {
-        addNote(uncheckedReferences, path, IntendedOmission.UNCHECKED_REFERENCE.noteAbout(target));
+        addNote(uncheckedReferences, path, OmissionReason.UNCHECKED_REFERENCE.noteAbout(target));
       } else if (!targetExists.get()) {
         missingTargets.put(target, owner.get());
       }
@@ -137,7 +137,7 @@ public final class ReferenceCheck {
       FullPath target = new FullPath(owner.get().path());
       Optional<Boolean> targetExists = clusterIds.has(id, owner);
       if (targetExists.isEmpty()) {
-        addNote(uncheckedReferences, path, IntendedOmission.UNCHECKED_REFERENCE.noteAbout(target));
+        addNote(uncheckedReferences, path, OmissionReason.UNCHECKED_REFERENCE.noteAbout(target));
       } else if (!targetExists.get()) {
         addNote(deadReferences, path, ItemProblem.DEPENDENCY_MISSING.noteAbout(target));
       }
@@ -157,7 +157,7 @@ public final class ReferenceCheck {
   private void checkRemovedIds(String path, ReferenceChange change) {
     Set<FullPath> remainingReferrers = new TreeSet<>();
     for (String id : change.removedIds) {
-      for (ClusterIds.Referrer item : clusterIds.referrersOf(id)) {
+      for (ItemIdLookup.Referrer item : clusterIds.referrersOf(id)) {
         if (!createdIds.contains(id)
             && !isDroppedBy(item.id(), id)
             && !isDroppedBy(item.path(), id)) {

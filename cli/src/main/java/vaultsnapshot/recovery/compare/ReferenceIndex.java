@@ -27,7 +27,7 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  * <p>The search finds UUIDs, accessors and aliases in the values of settings, identities and
  * policies. It doesn't depend on the kind of item, so it also covers plugins.
  */
-public final class ReferenceIndex implements ClusterIds {
+public final class ReferenceIndex implements ItemIdLookup {
   /**
    * The storage prefixes in {@code sys/} that are searched for references. The rest of {@code sys/}
    * is skipped, because it can have millions of records.
@@ -71,12 +71,12 @@ public final class ReferenceIndex implements ClusterIds {
             });
   }
 
-  private static boolean isConfiguration(RecordType.Form form) {
+  private static boolean isConfiguration(RecordType.RecordFormat form) {
     return form.isStoredById()
-        || form == RecordType.Form.JSON
-        || form == RecordType.Form.SETTINGS
-        || form == RecordType.Form.OIDC_KEY
-        || form == RecordType.Form.APP_ROLE;
+        || form == RecordType.RecordFormat.JSON
+        || form == RecordType.RecordFormat.SETTINGS
+        || form == RecordType.RecordFormat.OIDC_KEY
+        || form == RecordType.RecordFormat.APP_ROLE;
   }
 
   private void add(ItemPart item, NamespacedMount mount) {
@@ -98,7 +98,7 @@ public final class ReferenceIndex implements ClusterIds {
       case IDENTITIES -> Optional.of(item.id());
       case NAMED_JSON, MFA_METHOD -> Optional.of(name.substring(name.lastIndexOf('/') + 1));
       case APP_ROLE -> Json.text(item.fields(), "role_id").map(id -> mount.accessor() + "/" + id);
-      case JSON, OIDC_KEY -> Dependencies.idOf(item, mount);
+      case JSON, OIDC_KEY -> ItemDependencies.idOf(item, mount);
       default -> Optional.empty();
     };
   }

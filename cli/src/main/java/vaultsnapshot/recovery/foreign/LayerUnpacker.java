@@ -17,7 +17,7 @@ import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
-import vaultsnapshot.recovery.foreign.Format.Kind;
+import vaultsnapshot.recovery.foreign.FileFormat.Kind;
 
 /**
  * Unpacks a file's nested formats, such as a snapshot in a zip archive, and verifies the snapshot
@@ -38,29 +38,32 @@ record LayerUnpacker(String newDirectory) {
    * @param firstBytes the file's first bytes
    * @param in the whole file, including those bytes
    */
-  Optional<Diagnosis> examine(byte[] firstBytes, InputStream in) throws IOException {
-    Format format = Format.detect(firstBytes);
-    if (Format.detectInsideDoubleGzip(firstBytes) == Format.SNAPSHOT) {
+  Optional<FormatDiagnosis> examine(byte[] firstBytes, InputStream in) throws IOException {
+    FileFormat format = FileFormat.detect(firstBytes);
+    if (FileFormat.detectInsideDoubleGzip(firstBytes) == FileFormat.SNAPSHOT) {
       return Optional.empty();
     }
-    Diagnosis diagnosis = examineAs(format, firstBytes, in, 0);
+    FormatDiagnosis diagnosis = examineAs(format, firstBytes, in, 0);
     // A snapshot with a damaged beginning looks like a broken gzip file. So treat such a file as a
     // plain snapshot, unless it visibly wraps another archive.
-    return format == Format.GZIP
+    return format == FileFormat.GZIP
             && diagnosis.kind() == Kind.BROKEN
-            && !Format.isRepacked(firstBytes)
+            && !FileFormat.isRepacked(firstBytes)
         ? Optional.empty()
         : Optional.of(diagnosis);
   }
 
-  private Diagnosis examine(InputStream content, int depth) throws IOException {
+  private FormatDiagnosis examine(InputStream content, int depth) throws IOException {
     InputStream in = bufferWithoutClosing(content);
     byte[] firstBytes = peekFirstBytes(in);
     return examineAs(
-        depth > MAX_DEPTH ? Format.UNKNOWN : Format.detect(firstBytes), firstBytes, in, depth);
+        depth > MAX_DEPTH ? FileFormat.UNKNOWN : FileFormat.detect(firstBytes),
+        firstBytes,
+        in,
+        depth);
   }
 
-  private Diagnosis examineAs(Format format, byte[] firstBytes, InputStream in, int depth)
+  private FormatDiagnosis examineAs(FileFormat format, byte[] firstBytes, InputStream in, int depth)
       throws IOException {
     try {
       return switch (format) {
@@ -77,13 +80,13 @@ record LayerUnpacker(String newDirectory) {
                         .wrap(new ByteFilterInputStream(in, LayerUnpacker::isBase64Char)),
                     depth)
                 .withLeadingCommands("LC_ALL=C tr -cd 'A-Za-z0-9+/='", "base64 -d");
-        case TERMINAL ->
+        case TERMINAL_MANGLED ->
             examineInsideLayer(
                     format,
                     new ByteFilterInputStream(in, (value, next) -> value != '\r' || next != '\n'),
                     depth)
                 .withLeadingCommands("perl -C0 -pe 's/\\r\\n/\\n/'");
-        case AFTER_TEXT -> {
+        case GZIP_AFTER_TEXT -> {
           int length = format.signatureLengthIn(firstBytes);
           in.skipNBytes(length);
           yield examineInsideLayer(format, in, depth)
@@ -95,14 +98,14 @@ record LayerUnpacker(String newDirectory) {
         case ZIP ->
             (depth == 0 ? examineZip(in, depth) : examineZip(in, depth).withManualUnpacking())
                 .withOuterLayer(format);
-        default -> Diagnosis.of(format);
+        default -> FormatDiagnosis.of(format);
       };
     } catch (IOException failure) {
       if (isSourceFailure(failure)) {
         throw failure;
       }
-      return Diagnosis.withoutCommand(
-          (format == Format.SNAPSHOT ? "a snapshot" : format.description)
+      return FormatDiagnosis.withoutCommand(
+          (format == FileFormat.SNAPSHOT ? "a snapshot" : format.description)
               + ", but unpacking it fails",
           Kind.BROKEN,
           "It is probably incomplete or damaged. Copy it again, or use another snapshot.");
@@ -119,30 +122,30 @@ record LayerUnpacker(String newDirectory) {
         || (failure instanceof ExplainedException && !(failure instanceof DamagedArchiveException));
   }
 
-  private static Diagnosis diagnoseSnapshot(InputStream snapshot) throws IOException {
+  private static FormatDiagnosis diagnoseSnapshot(InputStream snapshot) throws IOException {
     try {
       ArchiveVerifier.verify(snapshot);
-      return Diagnosis.SNAPSHOT;
+      return FormatDiagnosis.SNAPSHOT;
     } catch (DamagedArchiveException damage) {
       OptionalLong intactBytes = damage.intactArchiveBytes();
       return intactBytes.isPresent()
-          ? Diagnosis.SNAPSHOT
+          ? FormatDiagnosis.SNAPSHOT
               .withDetail("followed by extra bytes")
               .withLeadingCommands("head -c " + intactBytes.getAsLong())
-          : Diagnosis.withoutCommand(
+          : FormatDiagnosis.withoutCommand(
               "a snapshot", Kind.UNUSABLE, Failures.messageAsSentence(damage));
     }
   }
 
-  private Diagnosis examineInsideLayer(Format layer, InputStream content, int depth)
+  private FormatDiagnosis examineInsideLayer(FileFormat layer, InputStream content, int depth)
       throws IOException {
-    Diagnosis diagnosis = examine(content, depth + 1);
+    FormatDiagnosis diagnosis = examine(content, depth + 1);
     // Read to the end, so that the layer's trailing checksum is verified.
     content.transferTo(OutputStream.nullOutputStream());
     return diagnosis.withOuterLayer(layer);
   }
 
-  private Diagnosis examineTar(InputStream in, int depth) throws IOException {
+  private FormatDiagnosis examineTar(InputStream in, int depth) throws IOException {
     SnapshotMemberFinder memberFinder =
         new SnapshotMemberFinder(content -> examine(content, depth + 1));
     TarInputStream tar = new TarInputStream(in);
@@ -154,7 +157,7 @@ record LayerUnpacker(String newDirectory) {
     return memberFinder.diagnoseBestMember("tar -xOf -", "tar -xf - -C", newDirectory);
   }
 
-  private Diagnosis examineZip(InputStream in, int depth) throws IOException {
+  private FormatDiagnosis examineZip(InputStream in, int depth) throws IOException {
     SnapshotMemberFinder memberFinder =
         new SnapshotMemberFinder(content -> examine(content, depth + 1));
     // File names in a zip archive don't need to be UTF-8, so decode them as ISO 8859-1, which
@@ -182,15 +185,15 @@ record LayerUnpacker(String newDirectory) {
 
   /** Buffers a stream. Closing the result doesn't close the underlying stream. */
   static InputStream bufferWithoutClosing(InputStream in) {
-    return new BufferedInputStream(in, Format.START_BYTES) {
+    return new BufferedInputStream(in, FileFormat.START_BYTES) {
       @Override
       public void close() {}
     };
   }
 
   static byte[] peekFirstBytes(InputStream in) throws IOException {
-    in.mark(Format.START_BYTES);
-    byte[] firstBytes = in.readNBytes(Format.START_BYTES);
+    in.mark(FileFormat.START_BYTES);
+    byte[] firstBytes = in.readNBytes(FileFormat.START_BYTES);
     in.reset();
     return firstBytes;
   }

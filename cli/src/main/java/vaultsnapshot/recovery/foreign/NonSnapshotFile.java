@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.foreign.Format.Kind;
+import vaultsnapshot.recovery.foreign.FileFormat.Kind;
 
 /**
  * Explains why a file isn't a plain Raft snapshot: what it is instead, and how to get the snapshot
@@ -52,12 +52,12 @@ public final class NonSnapshotFile {
         .examine(firstBytes, in)
         .map(nonSnapshotFile::unusableFileMessage)
         .map(message ->
-            Format.isRepacked(firstBytes)
+            FileFormat.isRepacked(firstBytes)
                 ? new ExplainedException(message)
                 : DamagedArchiveException.unsuitableFile(message));
   }
 
-  private String unusableFileMessage(Diagnosis diagnosis) {
+  private String unusableFileMessage(FormatDiagnosis diagnosis) {
     String advice =
         diagnosis
             .pipeline()
@@ -71,7 +71,7 @@ public final class NonSnapshotFile {
         .strip();
   }
 
-  private String extractionAdvice(Diagnosis diagnosis, List<String> commands) {
+  private String extractionAdvice(FormatDiagnosis diagnosis, List<String> commands) {
     String advice =
         diagnosis.kind() == Kind.SNAPSHOT
             ? "To extract the snapshot, run this command and use the new file:"

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.foreign.Format.Kind;
+import vaultsnapshot.recovery.foreign.FileFormat.Kind;
 
 /**
  * Finds the snapshot among the files of an archive. The archive can also contain an unpacked
@@ -35,7 +35,7 @@ final class SnapshotMemberFinder {
       Pattern.compile("(?!-|.*\\.\\./)[ -~&&[^*?\\[\\\\]]+");
 
   private final Examiner examiner;
-  private Optional<Diagnosis> bestDiagnosis = Optional.empty();
+  private Optional<FormatDiagnosis> bestDiagnosis = Optional.empty();
   private String bestMemberName = "";
   private boolean isBestTied;
 
@@ -53,7 +53,7 @@ final class SnapshotMemberFinder {
 
   @FunctionalInterface
   interface Examiner {
-    Diagnosis examine(InputStream content) throws IOException;
+    FormatDiagnosis examine(InputStream content) throws IOException;
   }
 
   SnapshotMemberFinder(Examiner examiner) {
@@ -70,10 +70,10 @@ final class SnapshotMemberFinder {
       hashUnpackedFile(name.substring(0, fileNameOffset), name.substring(fileNameOffset), content);
       return;
     }
-    Diagnosis diagnosis = examiner.examine(content);
-    candidateCount += diagnosis.kind().compareTo(Kind.OTHER) > 0 ? 1 : 0;
+    FormatDiagnosis diagnosis = examiner.examine(content);
+    candidateCount += diagnosis.kind().compareTo(Kind.UNRELATED) > 0 ? 1 : 0;
     int comparisonToBest =
-        diagnosis.kind().compareTo(bestDiagnosis.map(Diagnosis::kind).orElse(Kind.OTHER));
+        diagnosis.kind().compareTo(bestDiagnosis.map(FormatDiagnosis::kind).orElse(Kind.UNRELATED));
     if (comparisonToBest > 0) {
       bestDiagnosis = Optional.of(diagnosis);
       bestMemberName = name;
@@ -113,10 +113,10 @@ final class SnapshotMemberFinder {
    *     directory is appended
    * @param newDirectory an unused name for that directory
    */
-  Diagnosis diagnoseBestMember(
+  FormatDiagnosis diagnoseBestMember(
       String printMemberCommand, String unpackAllCommand, String newDirectory) {
     if (hasIntactUnpackedSnapshot()) {
-      Diagnosis unpackedDiagnosis = Diagnosis.SNAPSHOT.withDetail("as its four files");
+      FormatDiagnosis unpackedDiagnosis = FormatDiagnosis.SNAPSHOT.withDetail("as its four files");
       // Without COPYFILE_DISABLE, tar on macOS adds metadata files, which Vault rejects.
       return SAFE_MEMBER_NAME.matcher(unpackedDirectory + "x").matches()
           ? unpackedDiagnosis.withLeadingCommands(
@@ -127,20 +127,20 @@ final class SnapshotMemberFinder {
                       Printable.shellWord(newDirectory + "/" + unpackedDirectory),
                       String.join(" ", SNAPSHOT_MEMBERS)),
               "gzip")
-          : Diagnosis.withoutCommand(
+          : FormatDiagnosis.withoutCommand(
               unpackedDiagnosis.layerDescriptions().getFirst(),
               Kind.SNAPSHOT,
-              Format.WHOLE_SNAPSHOT_ADVICE);
+              FileFormat.WHOLE_SNAPSHOT_ADVICE);
     }
     if (bestDiagnosis.isEmpty()) {
       return hashesByFileName.containsKey("state.bin")
-          ? Diagnosis.withoutCommand(
+          ? FormatDiagnosis.withoutCommand(
               "an incomplete or modified snapshot: state.bin is there, but another file is missing or a checksum doesn't match",
               Kind.UNUSABLE,
-              Format.WHOLE_SNAPSHOT_ADVICE)
-          : Diagnosis.withoutCommand(
+              FileFormat.WHOLE_SNAPSHOT_ADVICE)
+          : FormatDiagnosis.withoutCommand(
               "nothing that looks like a snapshot",
-              Kind.OTHER,
+              Kind.UNRELATED,
               "Check that this is the right file.");
     }
     // If several members could be the backup, suggest a command only if exactly one is a verified
@@ -148,7 +148,7 @@ final class SnapshotMemberFinder {
     boolean hasOtherCandidates = candidateCount > 1 || hashesByFileName.containsKey("state.bin");
     boolean isAmbiguous =
         isBestTied || (hasOtherCandidates && bestDiagnosis.get().kind() != Kind.SNAPSHOT);
-    Diagnosis diagnosis =
+    FormatDiagnosis diagnosis =
         bestDiagnosis
             .get()
             .withDetail(isAmbiguous ? bestMemberName + ", among others" : bestMemberName);

@@ -50,7 +50,7 @@ public record EarlyDeletionSearch(SnapshotCatalog catalog) {
   public List<String> findAbsent(Predicate<SnapshotName> isWanted)
       throws IOException, InterruptedException {
     Map<SnapshotName, DeletedObject> deletedSnapshots =
-        new EarlyDeletions(catalog).listCorrectlyDated();
+        new EarlyDeletions(catalog).listDeletedExceptMisdated();
     Map<SnapshotName, DeletedObject> snapshotsToJudge = new HashMap<>(deletedSnapshots);
     snapshotsToJudge.keySet().removeIf(isWanted.negate());
     if (snapshotsToJudge.isEmpty()) {

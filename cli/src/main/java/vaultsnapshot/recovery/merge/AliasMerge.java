@@ -54,7 +54,7 @@ final class AliasMerge {
     }
 
     String loginKey() {
-      return owner.loginKey(alias);
+      return owner.aliasNameKey(alias);
     }
 
     /**
@@ -111,12 +111,12 @@ final class AliasMerge {
   void run() {
     for (OwnedAlias after : afterById.values()) {
       if (draft.options.overwritesExisting() && !beforeById.containsKey(after.id())) {
-        revertAddition(after);
+        decideOnAddition(after);
       }
     }
     for (OwnedAlias old : beforeById.values()) {
       if (!old.isSame(afterById.get(old.id()))) {
-        revertChange(old);
+        decideOnChange(old);
       }
     }
     dropBlockedReverts();
@@ -132,11 +132,11 @@ final class AliasMerge {
    * Removes an alias that the incident added. If the incident also added the alias's entity or
    * group, both are kept.
    */
-  private void revertAddition(OwnedAlias addedAlias) {
+  private void decideOnAddition(OwnedAlias addedAlias) {
     OwnedAlias current = nowById.get(addedAlias.id());
     if (current == null
         || draft.before.get(addedAlias.owner().id()).isEmpty()
-        || !wants(addedAlias)
+        || !isSelected(addedAlias)
         || replacesAliasOfGoneMethod(addedAlias)) {
       return;
     }
@@ -159,11 +159,11 @@ final class AliasMerge {
     Identity owner = draft.before.get(addedAlias.owner().id()).orElseThrow();
     return owner.aliases().stream()
         .filter(old -> old.name().equals(addedAlias.alias().name()))
-        .anyMatch(old -> !hasMethodAfterwards(new OwnedAlias(owner, old)));
+        .anyMatch(old -> !willHaveAuthMethod(new OwnedAlias(owner, old)));
   }
 
   /** Decides on an alias that the incident deleted, edited, or moved to another owner. */
-  private void revertChange(OwnedAlias old) {
+  private void decideOnChange(OwnedAlias old) {
     OwnedAlias after = afterById.get(old.id());
     OwnedAlias current = nowById.get(old.id());
     if (old.isSame(current) || !isChangeSelected(old, after)) {
@@ -176,10 +176,10 @@ final class AliasMerge {
 
     String owner = old.owner().id();
     if (draft.get(owner).isEmpty()) {
-      if (after != null && stillHasIncidentsEdit && wants(after)) {
+      if (after != null && stillHasIncidentsEdit && isSelected(after)) {
         removeFromNewOwnerOrReport(old, after);
       }
-    } else if (isMethodExcluded(old) || !hasMethodAfterwards(old)) {
+    } else if (isMethodExcluded(old) || !willHaveAuthMethod(old)) {
       reportMethodLeftOut(old);
     } else if (wasChangedAfterIncident(old)) {
       draft.reportUnreverted(owner, MergeSkipReason.EDITED_LATER, List.of("aliases"));
@@ -251,10 +251,12 @@ final class AliasMerge {
    */
   private boolean isChangeSelected(OwnedAlias old, @Nullable OwnedAlias after) {
     if (!draft.options.overwritesExisting()) {
-      return wants(old) && isRecoverableWithoutOverwriting(old);
+      return isSelected(old) && isRecoverableWithoutOverwriting(old);
     }
     boolean isSelected =
-        wants(old) || belongsToSelectedDeletedMethod(old) || (after != null && wants(after));
+        isSelected(old)
+            || belongsToSelectedDeletedMethod(old)
+            || (after != null && isSelected(after));
     return isSelected && refsOf(old).noneMatch(selection::excludes);
   }
 
@@ -268,14 +270,14 @@ final class AliasMerge {
       return draft.get(owner).isPresent();
     }
     boolean wasDeleted = !afterById.containsKey(old.id());
-    return old.alias().isLocal() && wasDeleted && selection.wants(refOfLocalAlias(old));
+    return old.alias().isLocal() && wasDeleted && selection.selects(refOfLocalAlias(old));
   }
 
   /** Returns whether the user selected this alias's auth method, which the incident disabled. */
   private boolean belongsToSelectedDeletedMethod(OwnedAlias old) {
     return methodOf(old)
         .filter(method -> states.after.mount(method.uuid()).isEmpty())
-        .filter(method -> selection.wants(ItemRef.of(method.uuid(), method.path())))
+        .filter(method -> selection.selects(ItemRef.of(method.uuid(), method.path())))
         .isPresent();
   }
 
@@ -329,7 +331,7 @@ final class AliasMerge {
     for (OwnedAlias old : aliasesToRevert.values()) {
       for (OwnedAlias rival : remainingAliases.rivalsOf(old)) {
         if (isUntouchedAutoCreatedEntity(rival.owner())) {
-          draft.remove(rival.owner().id(), old.owner().id());
+          draft.removeInFavorOf(rival.owner().id(), old.owner().id());
         } else {
           idsToRemove.add(rival.id());
         }
@@ -424,7 +426,7 @@ final class AliasMerge {
         .isPresent();
   }
 
-  private boolean hasMethodAfterwards(OwnedAlias ownedAlias) {
+  private boolean willHaveAuthMethod(OwnedAlias ownedAlias) {
     return methodOf(ownedAlias)
         .map(MountState::uuid)
         .filter(uuid -> recoveredMountUuids.contains(uuid) || states.now.mount(uuid).isPresent())
@@ -435,8 +437,8 @@ final class AliasMerge {
     return Optional.ofNullable(authMethodsByAccessor.get(ownedAlias.alias().accessor()));
   }
 
-  private boolean wants(OwnedAlias ownedAlias) {
-    return refsOf(ownedAlias).anyMatch(selection::wants)
+  private boolean isSelected(OwnedAlias ownedAlias) {
+    return refsOf(ownedAlias).anyMatch(selection::selects)
         && refsOf(ownedAlias).noneMatch(selection::excludes);
   }
 

@@ -56,7 +56,7 @@ public final class CaRecords {
    * Returns the certificate or key material, which identifies an issuer or key even after it was
    * reimported with another ID.
    */
-  public static Optional<String> materialOf(StoredItem item) {
+  public static Optional<String> certificateOrKeyOf(StoredItem item) {
     if (!item.parsedKey().type().holdsKeyMaterial()
         || !item.parsedKey().type().form().isStoredById()) {
       return Optional.empty();
@@ -73,8 +73,9 @@ public final class CaRecords {
   /**
    * Returns whether two items have the same certificate or key material, even if their IDs differ.
    */
-  public static boolean haveSameMaterial(StoredItem one, StoredItem other) {
-    return materialOf(one).isPresent() && materialOf(one).equals(materialOf(other));
+  public static boolean haveSameCertificateOrKey(StoredItem one, StoredItem other) {
+    return certificateOrKeyOf(one).isPresent()
+        && certificateOrKeyOf(one).equals(certificateOrKeyOf(other));
   }
 
   /**

@@ -108,6 +108,6 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
   }
 
   private static boolean isOidcKey(StoredItem item) {
-    return item.parsedKey().type().form() == RecordType.Form.OIDC_KEY;
+    return item.parsedKey().type().form() == RecordType.RecordFormat.OIDC_KEY;
   }
 }

@@ -53,7 +53,7 @@ final class DeletedItemMerge {
     if (!isSameExceptCredentials(successor, now)) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.SUCCESSOR_EDITED);
     }
-    if (CaRecords.haveSameMaterial(old, now) && CaRecords.isRevokedSince(old, now)) {
+    if (CaRecords.haveSameCertificateOrKey(old, now) && CaRecords.isRevokedSince(old, now)) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.REVOKED);
     }
     if (!credentialRules.mayReplaceSuccessor(item, old, successor, now)) {

@@ -115,7 +115,7 @@ final class EditedItemMerge {
           : MergeResult.ofUnreverted(
               item, now.isEmpty() ? MergeSkipReason.DELETED_LATER : MergeSkipReason.CREATED_AGAIN);
     }
-    if (old.parsedKey().type().form() == RecordType.Form.UNKNOWN
+    if (old.parsedKey().type().form() == RecordType.RecordFormat.UNKNOWN
         && !selection.isNamedExplicitly(item)
         && !isSameExceptCredentials(old, now.get())) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.UNKNOWN_RECORD);

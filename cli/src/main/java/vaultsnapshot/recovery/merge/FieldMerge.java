@@ -191,7 +191,7 @@ public final class FieldMerge {
         new HashSet<>(revertsCredentials ? rules.credentialFields() : Set.of());
     List<String> erasedPasswords = new ArrayList<>(rules.erasedPasswordFields(before, after));
     erasedPasswords.retainAll(rules.erasedPasswordFields(before, now));
-    for (FieldRules.Account account : rules.accounts()) {
+    for (FieldRules.AccountFields account : rules.accounts()) {
       List<String> changedFields =
           rules.differingFields(account.fieldsBoundToPassword(), before, after);
       boolean hasOtherPassword = differ(account.passwordFields(), before, after);

@@ -140,15 +140,14 @@ final class IdentityDraft {
     return ids == null
         ? group
         : group
-            .withMemberIds(
-                group.storedMemberIds().stream().filter(id -> !ids.contains(id)).toList())
+            .withMemberIds(group.allMemberIds().stream().filter(id -> !ids.contains(id)).toList())
             .withParentIds(group.parentIds().stream().filter(id -> !ids.contains(id)).toList());
   }
 
   /**
    * Removes an entity or group, so that the one with the ID {@code originalId} can take its place.
    */
-  void remove(String id, String originalId) {
+  void removeInFavorOf(String id, String originalId) {
     changedIdentities.put(id, Optional.empty());
     originalIdByRemovedId.put(id, originalId);
   }

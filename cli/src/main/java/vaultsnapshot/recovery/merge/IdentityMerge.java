@@ -104,7 +104,7 @@ public final class IdentityMerge {
     } else {
       draft.before.all().stream()
           .map(Identity::id)
-          .filter(id -> selection.wants(draft.refOf(id)))
+          .filter(id -> selection.selects(draft.refOf(id)))
           .forEach(id -> draft.reportUnreverted(id, MergeSkipReason.NAMESPACE_DELETED, List.of()));
     }
     return draft.result();
@@ -140,7 +140,7 @@ public final class IdentityMerge {
           // distinct identities.
           return selection.excludes(original)
               || (draftWithOriginalIds.wasDeletedByIncident(original.id())
-                  ? options.replacesNamesakes() && selection.wants(original)
+                  ? options.replacesNamesakes() && selection.selects(original)
                   : draftWithOriginalIds.after.get(recreation.getValue()).isPresent());
         });
     return recreatedIds;
@@ -148,7 +148,7 @@ public final class IdentityMerge {
 
   private void run() {
     for (Identity old : draft.before.all()) {
-      if (!selection.wants(draft.refOf(old.id()))) {
+      if (!selection.selects(draft.refOf(old.id()))) {
         continue;
       }
       Optional<Identity> after = draft.after.get(old.id());
@@ -230,7 +230,7 @@ public final class IdentityMerge {
     if (namesake.isPresent() && selection.excludes(draft.refOf(namesake.get().id()))) {
       return; // The same-named identity is excluded, or the plan can't remove it.
     }
-    namesake.ifPresent(other -> draft.remove(other.id(), old.id()));
+    namesake.ifPresent(other -> draft.removeInFavorOf(other.id(), old.id()));
     draft.put(old.withoutAliasesAndMemberships());
     draft.revertMfaSecrets(old.id());
   }

@@ -345,7 +345,7 @@ final class MembershipMerge {
   }
 
   private boolean wants(String id) {
-    return selection.wants(draft.refOf(id));
+    return selection.selects(draft.refOf(id));
   }
 
   private boolean isExcludedOrUnwritable(String id) {

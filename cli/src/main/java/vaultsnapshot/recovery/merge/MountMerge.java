@@ -42,13 +42,13 @@ public final class MountMerge {
     for (MountState old : states.before.mounts().values()) {
       boolean isGone =
           states.after.mount(old.uuid()).isEmpty() && states.now.mount(old.uuid()).isEmpty();
-      if (old.mount().entry().existsInEveryNamespace()) {
+      if (old.mount().entry().isDefaultMount()) {
         continue;
       }
       if (isGone && isSelected(old)) {
         deletedMounts.add(old);
       } else if (!isGone && isSelected(old)) {
-        results.add(planMoveBack(old));
+        results.add(queueMoveBackOrReport(old));
       }
     }
     results.add(dropBlockedMoves());
@@ -63,9 +63,9 @@ public final class MountMerge {
    */
   private boolean isSelected(MountState old) {
     ItemRef item = refOf(old);
-    return selection.wants(item)
+    return selection.selects(item)
         || (states.after.mount(old.uuid()).isEmpty()
-            && selection.wantsPartOf(old.path())
+            && selection.selectsPartOf(old.path())
             && !selection.excludes(item));
   }
 
@@ -74,7 +74,7 @@ public final class MountMerge {
         .withAlternativePath(states.after.mount(old.uuid()).map(MountState::path));
   }
 
-  private MergeResult planMoveBack(MountState old) {
+  private MergeResult queueMoveBackOrReport(MountState old) {
     ItemRef item = refOf(old);
     Optional<FullPath> after = states.after.mount(old.uuid()).map(MountState::path);
     Optional<MountState> now = states.now.mount(old.uuid());

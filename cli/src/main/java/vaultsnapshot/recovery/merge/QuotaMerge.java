@@ -113,9 +113,9 @@ final class QuotaMerge {
     boolean isSelectedThroughMount =
         mount.isPresent()
             && states.after.mount(mount.get().uuid()).isEmpty()
-            && (selection.wants(ItemRef.of(mount.get().uuid(), mount.get().path()))
-                || selection.wantsPartOf(mount.get().path()));
-    return selection.wants(item) || (isSelectedThroughMount && !selection.excludes(item));
+            && (selection.selects(ItemRef.of(mount.get().uuid(), mount.get().path()))
+                || selection.selectsPartOf(mount.get().path()));
+    return selection.selects(item) || (isSelectedThroughMount && !selection.excludes(item));
   }
 
   private boolean mountExistsAfterwards(String uuid) {

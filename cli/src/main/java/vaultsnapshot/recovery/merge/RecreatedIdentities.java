@@ -58,7 +58,7 @@ final class RecreatedIdentities {
         identity.isDisabled(),
         identity.aliases().stream()
             .filter(hasAuthMethod)
-            .map(identity::loginKey)
+            .map(identity::aliasNameKey)
             .collect(Collectors.toSet()));
   }
 

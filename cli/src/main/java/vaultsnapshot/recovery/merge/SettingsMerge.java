@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
-import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.items.UpgradeRules;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
@@ -55,7 +55,7 @@ final class SettingsMerge {
             .withAlternativePath(mountAfter.get().mount().tuningPath())
             .withAlternativePath(old.path())
             .withAlternativePath(mountAfter.get().path());
-    if (rules.differingFields(before, after).isEmpty() || !selection.wants(item)) {
+    if (rules.differingFields(before, after).isEmpty() || !selection.selects(item)) {
       return MergeResult.NOTHING;
     }
     Optional<NamespacedMount> current = states.now.mount(old.uuid()).map(MountState::mount);
@@ -81,7 +81,7 @@ final class SettingsMerge {
   private static JsonObject tuningOf(NamespacedMount mount) {
     return ItemTable.TUNING
         .fieldRules()
-        .flatten(UpgradeRules.withLocationHeader(mount.entry().tableEntry()));
+        .flatten(UpgradeRules.withLocationHeaderAllowed(mount.entry().tableEntry()));
   }
 
   private MergeResult mergeSpecialItem(ItemPart specialItem) {
@@ -89,11 +89,13 @@ final class SettingsMerge {
     RecordType type = specialItem.type();
     Optional<MountState> mount =
         states.oldMountAtPrefix(
-            type.form() == Form.AUTOPILOT ? "sys/" : specialItem.parsedKey().mountStoragePrefix());
+            type.form() == RecordFormat.AUTOPILOT
+                ? "sys/"
+                : specialItem.parsedKey().mountStoragePrefix());
     boolean isSelected =
         mount
             .map(old -> states.isSelected(selection, old, item))
-            .orElseGet(() -> selection.wants(item));
+            .orElseGet(() -> selection.selects(item));
     Optional<ItemPart> before = states.before.specialItem(specialItem.id());
     Optional<ItemPart> after = states.after.specialItem(specialItem.id());
     Optional<ItemPart> now = states.now.specialItem(specialItem.id());

@@ -29,7 +29,8 @@ public final class SuccessorFinder {
     for (StoredItem item : laterItems.values()) {
       if (item.mainPart().isPresent() && item.parsedKey().type().form().isStoredById()) {
         itemsByNameOrMaterial.put(item.mainPart().get().nameKey(), item);
-        CaRecords.materialOf(item).ifPresent(material -> itemsByNameOrMaterial.put(material, item));
+        CaRecords.certificateOrKeyOf(item)
+            .ifPresent(material -> itemsByNameOrMaterial.put(material, item));
       }
     }
   }
@@ -44,7 +45,7 @@ public final class SuccessorFinder {
       return Optional.of(sameItem);
     }
     Optional<StoredItem> itemWithSameMaterial =
-        CaRecords.materialOf(item).map(itemsByNameOrMaterial::get);
+        CaRecords.certificateOrKeyOf(item).map(itemsByNameOrMaterial::get);
     if (itemWithSameMaterial.isPresent() && isNew(itemWithSameMaterial.get())) {
       return itemWithSameMaterial;
     }

@@ -45,7 +45,7 @@ public final class ThreeStates {
   boolean isSelected(UndoSelection selection, MountState old, ItemRef item) {
     return after.mount(old.uuid()).isEmpty()
         ? selection.wantsItemOfDeletedMount(old.path(), item)
-        : selection.wants(item);
+        : selection.selects(item);
   }
 
   /**

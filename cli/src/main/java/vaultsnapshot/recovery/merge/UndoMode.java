@@ -12,18 +12,18 @@ public enum UndoMode {
   /** Reverts the changes between two snapshots, whoever made them. */
   INCIDENT,
   /** Reverts a run, between the snapshots from before and after its writes. */
-  RUN,
+  EARLIER_RUN,
   /**
    * Reverts a run that has no snapshot from after its writes, so its credentials can't be told from
    * later ones.
    */
-  RUN_UNTIL_NOW;
+  EARLIER_RUN_UNTIL_NOW;
 
   public static UndoMode of(boolean revertsEarlierRun, boolean endsNow) {
     if (!revertsEarlierRun) {
       return INCIDENT;
     }
-    return endsNow ? RUN_UNTIL_NOW : RUN;
+    return endsNow ? EARLIER_RUN_UNTIL_NOW : EARLIER_RUN;
   }
 
   public boolean revertsEarlierRun() {
@@ -37,6 +37,6 @@ public enum UndoMode {
    *     snapshot
    */
   boolean mayReplaceCredentials(boolean wouldLoseNewerCredentials) {
-    return this == INCIDENT || (this == RUN && !wouldLoseNewerCredentials);
+    return this == INCIDENT || (this == EARLIER_RUN && !wouldLoseNewerCredentials);
   }
 }

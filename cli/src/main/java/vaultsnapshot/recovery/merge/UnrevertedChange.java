@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  */
 public record UnrevertedChange(ItemRef item, MergeSkipReason reason, List<String> details) {
   public boolean isFailure() {
-    return reason.kind() != MergeSkipReason.Kind.NOTE;
+    return reason.kind() != MergeSkipReason.Kind.INFO;
   }
 
   public Note asNote() {
@@ -28,7 +28,7 @@ public record UnrevertedChange(ItemRef item, MergeSkipReason reason, List<String
         switch (reason.kind()) {
           case CONFLICT -> Skip.Category.CONFLICT;
           case IMPOSSIBLE -> Skip.Category.FAILED;
-          case NOTE -> Skip.Category.OMITTED;
+          case INFO -> Skip.Category.OMITTED;
         };
     return new Skip(item.path(), category, asNote());
   }

@@ -39,7 +39,7 @@ public record CurrentCluster(
   public Task<DataApi> lazyActiveNodeApi() {
     return Task.memoize(() ->
         DataApi.of(
-            session.withActiveNode(
+            session.withNode(
                 session.withTimeout(Duration.ofMinutes(1)).vault().findActiveNodeOrDiagnose()),
             ""));
   }

@@ -102,7 +102,7 @@ public record ExpectedItem(String reportedPath, String apiPath, boolean wasMissi
     }
     ItemPart item = RecordReader.read(parsedKey, recordBytes, Instant.EPOCH).getFirst();
     String path =
-        parsedKey.type().form() == RecordType.Form.KV_METADATA
+        parsedKey.type().form() == RecordType.RecordFormat.KV_METADATA
             ? parsedKey.mountPath()
                 + "metadata/"
                 + item.path().substring(parsedKey.mountPath().length())
@@ -120,7 +120,7 @@ public record ExpectedItem(String reportedPath, String apiPath, boolean wasMissi
    */
   private static boolean isVerifiableByApi(RecordType recordType) {
     return recordType.form().isUserItem()
-        && recordType.form() != RecordType.Form.UNKNOWN
+        && recordType.form() != RecordType.RecordFormat.UNKNOWN
         && !recordType.isRecoveredOnlyByExactPath()
         && recordType.isReadableWithoutExternalCall();
   }

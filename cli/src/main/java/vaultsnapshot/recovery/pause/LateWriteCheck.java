@@ -87,8 +87,8 @@ final class LateWriteCheck implements AutoCloseable {
    * begin as soon as it returns. It waits for the counters of {@code sys/metrics} only if the Raft
    * index shows writes.
    */
-  Activity readActivitySince(Baseline baseline) throws IOException, InterruptedException {
-    Activity indexActivity = readActivityFromIndex(baseline);
+  PauseActivity readActivitySince(Baseline baseline) throws IOException, InterruptedException {
+    PauseActivity indexActivity = readActivityFromIndex(baseline);
     if (indexActivity.unknownWriteCount() == 0 || !isCounting) {
       return indexActivity;
     }
@@ -101,8 +101,8 @@ final class LateWriteCheck implements AutoCloseable {
           // in-flight requests prove nothing.
           session.withTimeout(RESPONSE_TIMEOUT).vault().requireStillActive(session.node());
         }
-        Activity activity =
-            Activity.ofCounters(
+        PauseActivity activity =
+            PauseActivity.ofCounters(
                 counters.readCountsOfOtherClients(),
                 mounts,
                 pendingRotationPaths(baseline),
@@ -126,7 +126,7 @@ final class LateWriteCheck implements AutoCloseable {
    * Returns the activity that the Raft index shows. It lists the in-flight requests before it reads
    * the index, so that the index includes the writes of all requests that aren't listed.
    */
-  private Activity readActivityFromIndex(Baseline baseline)
+  private PauseActivity readActivityFromIndex(Baseline baseline)
       throws IOException, InterruptedException {
     // Do the wait that avoids Vault's autopilot deadlock first. If it came after the check, a write
     // during the wait would be lost.
@@ -140,7 +140,7 @@ final class LateWriteCheck implements AutoCloseable {
             .raftAppliedIndex();
     // Subtract this command's own write: the cubbyhole marker by which Restore detects that the
     // snapshot was applied.
-    return Activity.ofIndex(
+    return PauseActivity.ofIndex(
         index - baseline.raftIndex() - 1, pendingRotationPaths(baseline), runningRequests);
   }
 

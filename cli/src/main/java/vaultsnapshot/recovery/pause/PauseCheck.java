@@ -43,7 +43,7 @@ public record PauseCheck(
       VaultSession sessionBeforePause, PausePlan plan, ItemReadBack readBack)
       throws IOException, InterruptedException {
     VaultSession cluster =
-        sessionBeforePause.withActiveNode(
+        sessionBeforePause.withNode(
             sessionBeforePause.vault().findActiveNode(plan.target().addresses()));
     Map<String, List<String>> problems = new LinkedHashMap<>();
     Set<StandbyCheck.ExpectedValue> expectedValues = new LinkedHashSet<>();
@@ -61,7 +61,7 @@ public record PauseCheck(
     // free before it can load the recovered mounts there.
     for (NamespacedMount mount : plan.merge().movedAsideMounts()) {
       List<String> mountProblems =
-          RestoredMount.loadOnStandbysAndCheck(
+          RestoredMountCheck.loadOnStandbysAndCheck(
               DataApi.of(cluster, mount.namespace()), mount.entry());
       if (!mountProblems.isEmpty()) {
         problems.put(mount.pathText(), mountProblems);
@@ -71,7 +71,7 @@ public record PauseCheck(
     for (NamespacedMount mount : plan.mounts()) {
       problems.put(
           mount.pathText(),
-          RestoredMount.finishRecovery(DataApi.of(cluster, mount.namespace()), mount.entry()));
+          RestoredMountCheck.finishRecovery(DataApi.of(cluster, mount.namespace()), mount.entry()));
       expectedValues.add(StandbyCheck.ExpectedValue.of(mount));
     }
 

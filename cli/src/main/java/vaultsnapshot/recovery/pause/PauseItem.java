@@ -117,19 +117,19 @@ public record PauseItem(
     Mount entry = mount.entry();
     String itemName = relativeKey.substring(relativeKey.indexOf('/') + 1);
     if (lockoutName.isPresent()) {
-      return unlock(api, entry).stream().toList();
+      return clearLockout(api, entry).stream().toList();
     }
     if (isLibrary()) {
       return LibraryCheckIn.run(api, entry.path(), itemName).stream().toList();
     }
     if (needsRotation()) {
-      return RestoredMount.rotatePassword(api, entry.path(), itemName).stream().toList();
+      return RestoredMountCheck.rotatePassword(api, entry.path(), itemName).stream().toList();
     }
     if (entry.type().equals("pki") && relativeKey.startsWith("config/issuer/")) {
-      return RestoredMount.rebuildCrls(api, entry.path()).stream().toList();
+      return RestoredMountCheck.rebuildCrls(api, entry.path()).stream().toList();
     }
     return hasOldCredentials && entry.type().equals("database") && relativeKey.startsWith("config/")
-        ? RestoredMount.testConnection(api, entry.path(), itemName).stream().toList()
+        ? RestoredMountCheck.testConnection(api, entry.path(), itemName).stream().toList()
         : List.of();
   }
 
@@ -137,7 +137,7 @@ public record PauseItem(
    * Clears the login lockout of this user or role. If that fails, it returns a message that says
    * what to do manually, because a second run couldn't tell this lockout from a legitimate one.
    */
-  public Optional<String> unlock(DataApi api, Mount entry) throws InterruptedException {
+  public Optional<String> clearLockout(DataApi api, Mount entry) throws InterruptedException {
     String endpoint = "sys/locked-users/%s/unlock/".formatted(mount.accessor());
     try {
       // Vault 1.12 and earlier have no lockouts, so this endpoint is missing and there is nothing

@@ -26,7 +26,7 @@ public interface PauseListener {
   void onPostponed(Duration duration);
 
   /** Called when a restore attempt was aborted because of this cluster activity. */
-  void onAttemptAborted(Activity activity);
+  void onAttemptAborted(PauseActivity activity);
 
   /**
    * Reports how long the clients have been paused so far. It is called repeatedly during each wait,

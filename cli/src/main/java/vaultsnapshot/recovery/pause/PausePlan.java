@@ -6,9 +6,9 @@ import java.util.List;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.recovery.cluster.ActiveNodeRoute;
 import vaultsnapshot.recovery.cluster.InFlightRequests;
+import vaultsnapshot.recovery.cluster.NamespaceWithSeal;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
 import vaultsnapshot.recovery.cluster.PollingClock;
-import vaultsnapshot.recovery.cluster.SelfSealedNamespace;
 import vaultsnapshot.recovery.cluster.StandbyCheck;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
@@ -44,7 +44,7 @@ public record PausePlan(
     boolean canListInFlightRequests,
     List<String> auditDevices,
     List<StandbyCheck.StandbyProblem> unavailableStandbys,
-    List<SelfSealedNamespace> selfSealedNamespaces,
+    List<NamespaceWithSeal> selfSealedNamespaces,
     List<TargetWarning> warnings,
     PauseSchedule schedule) {
   /** Plans the pause, and runs its preflight checks against the cluster. */
@@ -56,7 +56,7 @@ public record PausePlan(
   static PausePlan prepare(
       CurrentCluster cluster, OpenSnapshot older, PauseContent content, PollingClock polling)
       throws IOException, InterruptedException {
-    PauseDamage.requireClusterCanUnseal(cluster);
+    PauseDamageCheck.requireClusterCanUnseal(cluster);
     List<NamespacedMount> mounts = content.mounts();
     SnapshotMerge merge =
         SnapshotMerge.prepare(cluster.snapshot(), older, content.changes(cluster.mounts()));
@@ -85,7 +85,7 @@ public record PausePlan(
         new InFlightRequests(pinnedSession, polling).probeCanList(),
         AuditDevices.describeAll(cluster.snapshot()),
         new StandbyCheck(cluster.session(), cluster.target(), polling).findUnavailable(),
-        SelfSealedNamespace.listAll(cluster.session(), cluster.target()),
+        NamespaceWithSeal.listAll(cluster.session(), cluster.target()),
         warnings,
         schedule);
   }

@@ -21,7 +21,7 @@ public record PauseResult(
     Optional<Exception> failure,
     PauseState pauseState,
     Duration duration,
-    Activity activity) {
+    PauseActivity activity) {
   public boolean hasLostWrites() {
     return !activity.isQuiet();
   }

@@ -30,7 +30,7 @@ public record PauseSchedule(
     Duration downloadTime,
     NetworkSpeed network,
     int quotaCount,
-    Expiries expiries,
+    LeaseExpiries expiries,
     List<Rotation> rotations,
     Optional<WriteCounters.UnusableReason> countersProblem,
     boolean mayLoseWrites) {
@@ -80,7 +80,7 @@ public record PauseSchedule(
       NetworkSpeed network,
       PollingClock polling)
       throws IOException, InterruptedException {
-    Expiries expiries = Expiries.of(cluster.snapshot());
+    LeaseExpiries expiries = LeaseExpiries.of(cluster.snapshot());
     List<Rotation> rotations = Rotation.findAll(cluster.snapshot(), cluster.mounts());
     PollingClock serverClock = ServerClock.estimate(pinnedSession, polling);
     Instant now = serverClock.clock().instant();

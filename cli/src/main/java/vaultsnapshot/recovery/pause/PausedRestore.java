@@ -96,7 +96,7 @@ public final class PausedRestore {
    * The cluster activity that the last check for late writes found. Volatile, because the HTTP
    * client runs that check on its own thread.
    */
-  private volatile Activity activity = Activity.NONE;
+  private volatile PauseActivity activity = PauseActivity.NONE;
 
   /**
    * The local settings for a pause.
@@ -139,7 +139,7 @@ public final class PausedRestore {
       serverClock = awaitStart(pinnedSession);
     } catch (IOException | InterruptedException failure) {
       return new PauseResult(
-          effect, Optional.of(failure), PauseState.NONE, Duration.ZERO, Activity.NONE);
+          effect, Optional.of(failure), PauseState.NONE, Duration.ZERO, PauseActivity.NONE);
     }
     Instant pausedAt = localClock.clock().instant();
     ClientPause pause =
@@ -286,7 +286,7 @@ public final class PausedRestore {
     PauseSchedule schedule = plan.schedule();
     for (int attempt = 1; attempt <= schedule.maxAttempts(); attempt++) {
       if (attempt > 1) {
-        listener.onStage(RestoreStage.REPEATING);
+        listener.onStage(RestoreStage.RETRYING_PAUSE);
       }
       new InFlightRequests(cluster, serverClock).awaitCompletion(listener::onWaitingForRequests);
       boolean mayLoseWrites = schedule.mayLoseWrites() && attempt == schedule.maxAttempts();
@@ -367,7 +367,7 @@ public final class PausedRestore {
     }
   }
 
-  private void recordAndRequireQuiet(Activity observedActivity, boolean mayLoseWrites)
+  private void recordAndRequireQuiet(PauseActivity observedActivity, boolean mayLoseWrites)
       throws NotQuietException {
     activity = observedActivity;
     if (!activity.isQuiet() && !mayLoseWrites) {
@@ -380,7 +380,8 @@ public final class PausedRestore {
       ClientPause pause, Optional<Exception> failure, PollingClock polling) {
     boolean interrupted =
         Thread.interrupted() || failure.filter(InterruptedException.class::isInstance).isPresent();
-    listener.onStage(interrupted ? RestoreStage.ENDING_PAUSE_FIRST : RestoreStage.ENDING_PAUSE);
+    listener.onStage(
+        interrupted ? RestoreStage.ENDING_PAUSE_BEFORE_EXIT : RestoreStage.ENDING_PAUSE);
     Instant deadline =
         localClock
             .clock()
@@ -411,7 +412,7 @@ public final class PausedRestore {
         List<VaultException> denials = new ArrayList<>();
         state =
             pause.end(
-                DataApi.of(quotaAwareSession.withActiveNode(activeNode), "")
+                DataApi.of(quotaAwareSession.withNode(activeNode), "")
                     .withTimeout(RESPONSE_TIMEOUT),
                 denials::add);
         if (denials.isEmpty()) {
@@ -419,7 +420,7 @@ public final class PausedRestore {
         }
         throw denials.getFirst();
       } catch (InterruptedException interruption) {
-        listener.onStage(RestoreStage.ENDING_PAUSE_FIRST);
+        listener.onStage(RestoreStage.ENDING_PAUSE_BEFORE_EXIT);
         deadline = localClock.clock().instant().plus(TIMEOUT_AFTER_INTERRUPT);
       } catch (IOException reason) {
         // A 403 needs an administrator, so report it even after another failure.

@@ -17,7 +17,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.ApiFields;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
-import vaultsnapshot.recovery.snapshot.mounts.AuthKind;
+import vaultsnapshot.recovery.snapshot.mounts.AuthMethodKind;
 
 /**
  * Describes differing fields for a plan. Plans end up in tickets and pull requests, so a value
@@ -34,7 +34,7 @@ public final class FieldDiffs {
           String.join(
               "|",
               "(token_|allowed_|disallowed_)?policies(_glob)?",
-              AuthKind.RADIUS_POLICY_FIELD,
+              AuthMethodKind.RADIUS_POLICY_FIELD,
               "(token_|secret_id_)?bound_(cidrs|claims|claims_type|audiences|subject|issuer)",
               "bound_service_account_(names|namespaces|namespace_selector)",
               "allowed_(domains|users|roles|extensions|common_names|entity_aliases|uri_sans|other_sans)",
@@ -91,7 +91,8 @@ public final class FieldDiffs {
    * is sensitive.
    */
   public static boolean isGitHubPolicies(FieldDiff field) {
-    return field instanceof FieldDiff.Value && field.name().equals(AuthKind.GITHUB_POLICY_FIELD);
+    return field instanceof FieldDiff.Value
+        && field.name().equals(AuthMethodKind.GITHUB_POLICY_FIELD);
   }
 
   /**
@@ -100,7 +101,7 @@ public final class FieldDiffs {
    */
   public static boolean isRadiusPolicies(FieldDiff field) {
     return !(field instanceof FieldDiff.Sensitive)
-        && field.name().equals(AuthKind.RADIUS_POLICY_FIELD);
+        && field.name().equals(AuthMethodKind.RADIUS_POLICY_FIELD);
   }
 
   /** Returns whether a field limits who may log in with a role, or what the role may issue. */

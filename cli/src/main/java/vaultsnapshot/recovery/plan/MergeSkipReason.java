@@ -141,50 +141,50 @@ public enum MergeSkipReason implements Note.Code {
    * Replaces {@link #EDITED_LATER} for a KV secret whose writes between the two snapshots were all
    * outside the time window that the user gave. The details are the times of those writes.
    */
-  EDITED_OUTSIDE(Kind.NOTE),
+  EDITED_OUTSIDE(Kind.INFO),
   /** The item keeps its current passwords or keys. The details name them. */
-  KEPT_CREDENTIALS(Kind.NOTE),
+  KEPT_CREDENTIALS(Kind.INFO),
   /**
    * An OIDC key keeps its current signing keys. None of its old ones is left, which suggests that
    * they were rotated out after a leak.
    */
-  KEPT_SIGNING_KEYS(Kind.NOTE),
+  KEPT_SIGNING_KEYS(Kind.INFO),
   /**
    * The revert of a run keeps an OIDC key's current signing keys, which may be newer than the run.
    */
-  KEPT_SIGNING_KEYS_AFTER_RUN(Kind.NOTE),
+  KEPT_SIGNING_KEYS_AFTER_RUN(Kind.INFO),
   /**
    * An entity or group that a run created stays in a group that gives it a {@code deny} rule. The
    * detail is that group's path.
    */
-  KEPT_IN_DENYING_GROUP(Kind.NOTE),
+  KEPT_IN_DENYING_GROUP(Kind.INFO),
   /**
    * A reference, such as a membership or alias, isn't reverted because its target is excluded or no
    * longer exists. The detail is the target's path.
    */
-  LINK_LEFT_OUT(Kind.NOTE),
+  LINK_LEFT_OUT(Kind.INFO),
   /**
    * A group membership is recovered for a recreated copy of a deleted entity or group, instead of
    * for the original. The detail is the copy's path.
    */
-  LINKED_TO_COPY(Kind.NOTE),
+  LINKED_TO_COPY(Kind.INFO),
   /** The item is a KV secret that is already soft-deleted in the snapshot to recover from. */
-  ALREADY_DELETED(Kind.NOTE),
+  ALREADY_DELETED(Kind.INFO),
   /**
    * The item is a KV secret, CA or policy that expired as scheduled. Its expiry was already set
    * before the incident.
    */
-  EXPIRED(Kind.NOTE),
+  EXPIRED(Kind.INFO),
   /**
    * The incident destroyed older versions of a KV secret, which aren't recovered. The details are
    * their version numbers.
    */
-  DESTROYED_VERSIONS(Kind.NOTE),
+  DESTROYED_VERSIONS(Kind.INFO),
   /**
    * A lowered {@code max_versions} has removed versions of a KV secret, which aren't recovered. The
    * details are their version numbers.
    */
-  REMOVED_VERSIONS(Kind.NOTE);
+  REMOVED_VERSIONS(Kind.INFO);
 
   /** Whether a reason is a conflict, a limitation or only informational. */
   public enum Kind {
@@ -193,7 +193,7 @@ public enum MergeSkipReason implements Note.Code {
     /** No option of {@code undo} can revert the change. */
     IMPOSSIBLE,
     /** The reason is only informational, and doesn't make the command fail. */
-    NOTE
+    INFO
   }
 
   private final Kind kind;

@@ -21,7 +21,7 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
    */
   public sealed interface Code
       permits SideEffect,
-          IntendedOmission,
+          OmissionReason,
           ItemProblem,
           PlanNotice,
           SnapshotWarning,

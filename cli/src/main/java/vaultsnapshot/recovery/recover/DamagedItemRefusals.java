@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.recover.model.PlanDraft;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.recover.model.Selection;
-import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
@@ -25,11 +25,11 @@ record DamagedItemRefusals(UnreadableItems unreadableItems) {
             older.snapshot(),
             freshMounts.stream()
                 .map(SnapshotMounts::snapshot)
-                .map(KnownDamage::hiddenByView)
+                .map(KnownDamage::hiddenIn)
                 .toList()));
   }
 
-  Optional<Route> findRefusedRoute(WantedPath path) {
+  Optional<Route> findRefusedRoute(RequestedPath path) {
     return unreadableItems.all().stream()
         .filter(item -> item.covers(path.path()))
         .findFirst()
@@ -42,11 +42,11 @@ record DamagedItemRefusals(UnreadableItems unreadableItems) {
    * @param absentPaths the requested paths that seem to be missing from the snapshot. This method
    *     removes those that select a damaged item
    */
-  void refuseDamagedItems(PlanDraft draft, Selection selection, Set<WantedPath> absentPaths) {
+  void refuseDamagedItems(PlanDraft draft, Selection selection, Set<RequestedPath> absentPaths) {
     for (UnreadableItem item : unreadableItems.all()) {
       Set<String> refusedPaths = new HashSet<>(draft.decisions().keySet());
       selection.paths().stream()
-          .map(WantedPath::path)
+          .map(RequestedPath::path)
           .filter(selection::contains)
           .forEach(refusedPaths::add);
       refusedPaths.removeIf(path -> !item.covers(path));

@@ -15,16 +15,16 @@ import vaultsnapshot.recovery.compare.MissingRestrictions;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.plan.ComparedPaths;
+import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.RecoverOption;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.recover.model.Selection;
-import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
@@ -35,7 +35,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   private final Inputs inputs;
   private final RecoveryRequest request;
-  private final PathsLeftOut leftOut;
+  private final DroppedPaths leftOut;
   private final List<Note> notices;
   private final RecoveryPlan plan;
   private final List<Note> warnings;
@@ -49,7 +49,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   public record Inputs(
       OpenSnapshot snapshot,
       CurrentClusterReader clusterReader,
-      SnapshotChoice snapshotChoice,
+      SearchContext snapshotChoice,
       Listener listener) {}
 
   /** Receives progress events during planning. */
@@ -70,7 +70,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   private PlannedRecover(
       Inputs inputs,
       RecoveryRequest request,
-      PathsLeftOut leftOut,
+      DroppedPaths leftOut,
       List<Note> notices,
       OpenSnapshot source,
       RecoveryPlan plan,
@@ -91,7 +91,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
    *     snapshot is from another cluster
    */
   public static PlannedRecover planFor(
-      Inputs inputs, RecoveryRequest request, PathsLeftOut leftOut, List<Note> notices)
+      Inputs inputs, RecoveryRequest request, DroppedPaths leftOut, List<Note> notices)
       throws IOException, InterruptedException {
     // Checking every record of the snapshot for damage takes longer than most plans. So do it only
     // if planning runs into a damaged record, or the plan needs a pause.
@@ -127,7 +127,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   private static PlannedRecover compare(
       Inputs inputs,
       RecoveryRequest request,
-      PathsLeftOut leftOut,
+      DroppedPaths leftOut,
       List<Note> notices,
       OpenSnapshot source)
       throws IOException, InterruptedException {
@@ -155,7 +155,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
     return request;
   }
 
-  public PathsLeftOut leftOut() {
+  public DroppedPaths leftOut() {
     return leftOut;
   }
 
@@ -198,7 +198,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
         && !plan.pathsGettingNewIds().isEmpty()
         && !plan.needsPause()
         && !request.allows(RecoverOption.EXACT)
-        && request.selection().paths().stream().noneMatch(WantedPath::hasOtherTarget);
+        && request.selection().paths().stream().noneMatch(RequestedPath::hasOtherTargetPath);
   }
 
   @Override
@@ -241,7 +241,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   }
 
   @Override
-  public PlannedRecover replanWithout(PathsLeftOut paths) throws IOException, InterruptedException {
+  public PlannedRecover replanWithout(DroppedPaths paths) throws IOException, InterruptedException {
     return planFor(inputs, request, leftOut.mergedWith(paths), notices);
   }
 
@@ -259,12 +259,12 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   }
 
   @Override
-  public void deleteClusterSnapshot() throws IOException {
+  public void deleteTemporarySnapshot() throws IOException {
     inputs.clusterReader().deleteSnapshotFile();
   }
 
   @Override
-  public RunResult conclude(RunResult writeResult) {
+  public RunResult finalResult(RunResult writeResult) {
     return writeResult.mergedWith(RunResult.of(List.of(), plan().skipped(), List.of()));
   }
 }

@@ -37,8 +37,8 @@ import vaultsnapshot.recovery.recover.pause.PoliciesInPause;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.write.BlockerFinder;
 import vaultsnapshot.recovery.write.LiveOperatorRights;
-import vaultsnapshot.recovery.write.Obstacles;
 import vaultsnapshot.recovery.write.OperatorTokenCheck;
 import vaultsnapshot.recovery.write.Repairs;
 import vaultsnapshot.recovery.write.api.OperatorAccess;
@@ -96,7 +96,7 @@ record RecoverySteps(
     steps.addAll(apiPlanner.steps().build(draft, apiChanges, operatorAccess));
     for (PlannedIdentities each : identitiesWrittenByApi()) {
       steps.addAll(each.steps(apiChanges, operatorAccess.run(), request.api()));
-      skipped.addAll(Obstacles.findOperatorEntityBlockers(each.writes(), operatorAccess.run()));
+      skipped.addAll(BlockerFinder.findOperatorEntityBlockers(each.writes(), operatorAccess.run()));
     }
 
     List<Note> notices = notices(routeNotices, pause);
@@ -274,7 +274,7 @@ record RecoverySteps(
     CurrentCluster cluster = pausePlanner.currentCluster();
     OperatorTokenCheck tokenCheck =
         new OperatorTokenCheck(cluster, content.identityChanges(), losesTokens);
-    return Obstacles.find(older, cluster, content, tokenCheck, this::isReplaced);
+    return BlockerFinder.find(older, cluster, content, tokenCheck, this::isReplaced);
   }
 
   private boolean isReplaced(String path) {

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.recover.model.Selection;
-import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -30,13 +30,13 @@ record RequestNormalizer(SnapshotMounts older) {
   }
 
   private Selection normalize(Selection typed) throws IOException {
-    List<WantedPath> paths = typed.paths().stream().map(this::normalize).toList();
+    List<RequestedPath> paths = typed.paths().stream().map(this::normalize).toList();
     List<String> exclusions =
-        typed.exclusions().stream().map(path -> normalize(WantedPath.of(path)).path()).toList();
+        typed.exclusions().stream().map(path -> normalize(RequestedPath.of(path)).path()).toList();
     Map<String, String> storedSpellings =
         new StoredSpellings(older)
             .resolve(
-                Stream.concat(paths.stream().map(WantedPath::path), exclusions.stream())
+                Stream.concat(paths.stream().map(RequestedPath::path), exclusions.stream())
                     .collect(Collectors.toSet()));
     return new Selection(
         paths.stream()
@@ -46,9 +46,9 @@ record RequestNormalizer(SnapshotMounts older) {
         exclusions.stream().map(path -> storedSpellings.getOrDefault(path, path)).toList());
   }
 
-  private WantedPath normalize(WantedPath typed) {
+  private RequestedPath normalize(RequestedPath typed) {
     String namespace = older.namespacePathOf(typed.path());
-    WantedPath path = typed.normalizedIn(FullPath.namespacePrefix(namespace));
+    RequestedPath path = typed.normalizedIn(FullPath.namespacePrefix(namespace));
     Optional<NamespacedMount> mount = older.findMountOf(path.path());
     return mount.isPresent() && Router.isMountPath(path, mount.get()) ? path.asPrefix() : path;
   }

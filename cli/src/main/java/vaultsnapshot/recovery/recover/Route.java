@@ -19,7 +19,7 @@ sealed interface Route {
       implements Route {}
 
   /** The path is recovered by writing its storage records in a pause. */
-  record Records(NamespacedMount mount) implements Route {}
+  record RecordsInPause(NamespacedMount mount) implements Route {}
 
   /** The path is a mount, which is recovered with all its storage records in a pause. */
   record WholeMount(NamespacedMount mount) implements Route {}

@@ -73,7 +73,7 @@ record StoredSpellings(SnapshotMounts older) {
     }
     String name = path.substring(mount.pathText().length());
     if (mount.entry().isAuthMethod()) {
-      return !mount.entry().existsInEveryNamespace() && !name.equals(name.toLowerCase(Locale.ROOT));
+      return !mount.entry().isDefaultMount() && !name.equals(name.toLowerCase(Locale.ROOT));
     }
     return mount.entry().typeWithoutNsPrefix().equals("identity")
         ? IdentityPath.parse(path).isPresent()

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
-import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
-import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -40,14 +40,14 @@ final class UnchangedPaths {
   /** The path of each mount in the running cluster, by UUID. */
   private final Map<String, String> mountPathsByUuid = new HashMap<>();
 
-  UnchangedPaths(SnapshotMounts older, LiveMounts liveMounts, Plan plan, PathsLeftOut leftOut) {
+  UnchangedPaths(SnapshotMounts older, LiveMounts liveMounts, Plan plan, DroppedPaths leftOut) {
     this.older = older;
     this.liveMounts = liveMounts;
     plan.changes().forEach(change -> add(change.path()));
     plan.skipped().stream()
         .filter(skip ->
             skip.category() != Skip.Category.OMITTED
-                || skip.hasReason(IntendedOmission.UNCOMPARED)
+                || skip.hasReason(OmissionReason.UNCOMPARED)
                 || skip.hasReason(MergeSkipReason.KEPT_CREDENTIALS))
         .forEach(skip -> add(skip.path()));
     leftOut.excluded().forEach(this::add);
@@ -59,10 +59,10 @@ final class UnchangedPaths {
     listedPathsAndParents.addAll(PathPrefixes.selfAndParents(path.text()));
   }
 
-  List<WantedPath> find(RecoveryRequest request) throws IOException, InterruptedException {
-    Set<WantedPath> selectedPaths = Set.copyOf(request.selection().paths());
-    List<WantedPath> unchangedPaths = new ArrayList<>();
-    for (WantedPath path : request.commandLineSelection().paths()) {
+  List<RequestedPath> find(RecoveryRequest request) throws IOException, InterruptedException {
+    Set<RequestedPath> selectedPaths = Set.copyOf(request.selection().paths());
+    List<RequestedPath> unchangedPaths = new ArrayList<>();
+    for (RequestedPath path : request.commandLineSelection().paths()) {
       if (selectedPaths.contains(path)
           && !request.selection().excludes(path.path())
           && !isListed(path)) {
@@ -72,7 +72,7 @@ final class UnchangedPaths {
     return unchangedPaths;
   }
 
-  private boolean isListed(WantedPath path) throws IOException, InterruptedException {
+  private boolean isListed(RequestedPath path) throws IOException, InterruptedException {
     Optional<NamespacedMount> owningMount = older.findMountOf(path.path());
     if (owningMount.isEmpty()
         || listedPathsAndParents.contains(path.target())
@@ -90,7 +90,7 @@ final class UnchangedPaths {
       return listedPaths.contains(path.withoutTrailingSlashOrSpace().path())
           || (name.startsWith("entity-alias/") && listedPathsAndParents.contains(mount.pathText()));
     }
-    WantedPath currentPath = WantedPath.of(currentPathOf(mount) + name);
+    RequestedPath currentPath = RequestedPath.of(currentPathOf(mount) + name);
     return listedPathsAndParents.contains(currentPath.path())
         || listedPaths.contains(currentPath.withoutTrailingSlashOrSpace().path())
         || listedPathsAndParents.contains(RecoverPlanner.storageKeyToApiPath(path, mount).path());

@@ -35,16 +35,16 @@ public record DamagedRecordsInRestore(
 
   public static DamagedRecordsInRestore find(DecryptedSnapshots decrypted, boolean skipsLeases)
       throws IOException, InterruptedException {
-    OptionalChecks snapshotChecks = new OptionalChecks();
-    OptionalChecks clusterChecks = new OptionalChecks();
+    BestEffortChecks snapshotChecks = new BestEffortChecks();
+    BestEffortChecks clusterChecks = new BestEffortChecks();
     List<RecordCheck> snapshot = new ArrayList<>();
     List<DamagedRecord> damagedClusterRecords = new ArrayList<>();
     ParallelCalls.run(calls -> {
       calls.add(() ->
-          check(decrypted.targetSnapshot(), clusterChecks)
+          check(decrypted.currentOfTarget(), clusterChecks)
               .map(RecordCheck::damagedRecords)
               .ifPresent(damagedClusterRecords::addAll));
-      check(decrypted.snapshot(), snapshotChecks).ifPresent(snapshot::add);
+      check(decrypted.toRestore(), snapshotChecks).ifPresent(snapshot::add);
     });
     if (skipsLeases && snapshot.isEmpty()) {
       throw new ExplainedException(
@@ -64,11 +64,12 @@ public record DamagedRecordsInRestore(
         snapshotChecks.firstSkipReason().or(clusterChecks::firstSkipReason));
   }
 
-  private static Optional<RecordCheck> check(Optional<OpenSnapshot> snapshot, OptionalChecks checks)
+  private static Optional<RecordCheck> check(
+      Optional<OpenSnapshot> snapshot, BestEffortChecks checks)
       throws IOException, InterruptedException {
     return snapshot.isEmpty()
         ? Optional.empty()
-        : checks.attempt(() -> RecordCheck.of(snapshot.get()));
+        : checks.runOrSkip(() -> RecordCheck.of(snapshot.get()));
   }
 
   public KnownDamage snapshotDamage() {
@@ -82,21 +83,21 @@ public record DamagedRecordsInRestore(
    */
   public DecryptedSnapshots withoutDamagedRecords(DecryptedSnapshots decrypted) throws IOException {
     Optional<OpenSnapshot> source =
-        decrypted.snapshot().isEmpty()
+        decrypted.toRestore().isEmpty()
             ? Optional.empty()
             : Optional.of(
                 snapshotDamage()
-                    .viewWithoutDamage(droppedLeases.removeFrom(decrypted.snapshot().get())));
+                    .viewWithoutDamage(droppedLeases.removeFrom(decrypted.toRestore().get())));
     // Also remove the target's damaged leases with their tokens. A rewritten snapshot keeps the
     // target's root tokens, and a root token without its lease would never expire.
     DroppedLeases targetDroppedLeases =
         new DroppedLeases(clusterDamage.records().stream().filter(DamagedRecord::isLease).toList());
     Optional<OpenSnapshot> target =
-        decrypted.targetSnapshot().isEmpty()
+        decrypted.currentOfTarget().isEmpty()
             ? Optional.empty()
             : Optional.of(
                 clusterDamage.viewWithoutDamage(
-                    targetDroppedLeases.removeFrom(decrypted.targetSnapshot().get())));
+                    targetDroppedLeases.removeFrom(decrypted.currentOfTarget().get())));
     return new DecryptedSnapshots(
         source, target, decrypted.provenance(), decrypted.skipReason().or(() -> skipReason));
   }
@@ -108,12 +109,12 @@ public record DamagedRecordsInRestore(
    *
    * @param readableSnapshots the result of {@link #withoutDamagedRecords}
    */
-  public PlainRestore dropDamagedLeasesFrom(
-      PlainRestore plainRestore, DecryptedSnapshots readableSnapshots) throws IOException {
+  public PlainPayload dropDamagedLeasesFrom(
+      PlainPayload plainRestore, DecryptedSnapshots readableSnapshots) throws IOException {
     if (droppedLeases.leases().isEmpty()) {
       return plainRestore;
     }
-    OpenSnapshot source = readableSnapshots.snapshot().orElseThrow();
+    OpenSnapshot source = readableSnapshots.toRestore().orElseThrow();
     // Removing leases means sealing new checksums, which would make a forged snapshot look
     // authentic. So refuse a snapshot that isn't verified.
     if (!source.isAuthentic()) {
@@ -121,7 +122,7 @@ public record DamagedRecordsInRestore(
           "The CLI won't remove leases from this snapshot, because it can't be checked for tampering. The cluster was not changed. Restore an older snapshot.");
     }
     RewrittenArchive archive = DroppedLeases.restorableArchiveOf(source);
-    return new PlainRestore(
+    return new PlainPayload(
         plainRestore.incomingSnapshot(),
         archive::open,
         archive.sizeBytes(),

@@ -58,7 +58,7 @@ public record OperatorLogin(
 
     // The target cluster keeps its unseal or recovery keys and its root tokens only if the snapshot
     // is rewritten for it.
-    if (!(payload instanceof RewrittenRestore rewritten)) {
+    if (!(payload instanceof RewrittenPayload rewritten)) {
       return new OperatorLogin(
           false, List.of(), operatorAccessor, false, isTokenInvalidated, logins);
     }
@@ -66,10 +66,10 @@ public record OperatorLogin(
     List<RootTokens.Token> carriedOverTokens =
         rootTokens.isEmpty()
             ? List.of()
-            : tokensMissingFrom(decrypted.snapshot().orElseThrow(), rootTokens);
+            : tokensMissingFrom(decrypted.toRestore().orElseThrow(), rootTokens);
     boolean keepsKeys =
         decrypted
-            .targetSnapshot()
+            .currentOfTarget()
             .filter(current -> comparison.target().seal().isShamir() || hasRecoveryKeys(current))
             .isPresent();
     return new OperatorLogin(
@@ -82,7 +82,7 @@ public record OperatorLogin(
   }
 
   private static boolean isKeptRootToken(TokenStatus token, RestorePayload payload) {
-    return payload instanceof RewrittenRestore && token.policies().equals(List.of("root"));
+    return payload instanceof RewrittenPayload && token.policies().equals(List.of("root"));
   }
 
   private static List<RootTokens.Token> tokensMissingFrom(

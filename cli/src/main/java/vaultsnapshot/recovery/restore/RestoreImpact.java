@@ -36,7 +36,7 @@ public record RestoreImpact(
     boolean removesDeclarationConflicts,
     Optional<Consequences> consequences,
     Optional<OperatorLogin> operatorLogin,
-    SettingsImpact settingsImpact,
+    ServerSettingsImpact settingsImpact,
     boolean isAuthentic,
     boolean backupHasNewerVersion,
     Optional<String> skipReason) {
@@ -55,23 +55,23 @@ public record RestoreImpact(
       Optional<Instant> takenAt,
       Instant now)
       throws IOException, InterruptedException {
-    OptionalChecks checks = new OptionalChecks();
+    BestEffortChecks checks = new BestEffortChecks();
     decrypted.skipReason().ifPresent(checks::addSkipReason);
     Optional<ConfigFileDeclarations> targetDeclarations =
         checks
-            .attempt(
-                () -> DeclarationsReader.read(api, comparison.target(), decrypted.targetSnapshot()))
+            .runOrSkip(() ->
+                DeclarationsReader.read(api, comparison.target(), decrypted.currentOfTarget()))
             .flatMap(found -> found);
     Optional<RestorePayload> conflictFreePayload =
         withoutDeclarationConflicts(payload, targetDeclarations, decrypted, checks);
     Optional<Consequences> consequences = Optional.empty();
-    if (decrypted.snapshot().isPresent() && sourceState != SourceClusterState.RUNS) {
+    if (decrypted.toRestore().isPresent() && sourceState != SourceClusterState.STILL_RUNNING) {
       Optional<OpenSnapshot> targetSnapshot =
           comparison.sourceRelation() == ClusterComparison.SourceRelation.OTHER_CLUSTER
               ? Optional.empty()
-              : decrypted.targetSnapshot();
+              : decrypted.currentOfTarget();
       consequences =
-          checks.attempt(() -> Consequences.of(decrypted.snapshot().get(), targetSnapshot, now));
+          checks.runOrSkip(() -> Consequences.of(decrypted.toRestore().get(), targetSnapshot, now));
     }
     Optional<TokenStatus> token =
         Optional.of(api.lookUpToken())
@@ -80,23 +80,24 @@ public record RestoreImpact(
         consequences.map(found -> found.leaseChanges().expiringLeases()).orElse(List.of());
     SnapshotCredentials credentials =
         new SnapshotCredentials(
-            decrypted.snapshot(),
+            decrypted.toRestore(),
             comparison.sourceRelation(),
             sourceState,
             takenAt,
             expiringLeases);
     Optional<OperatorLogin> login =
-        checks.attempt(() -> OperatorLogin.of(comparison, payload, decrypted, token, credentials));
+        checks.runOrSkip(
+            () -> OperatorLogin.of(comparison, payload, decrypted, token, credentials));
     return new RestoreImpact(
         conflictFreePayload.orElse(payload),
         targetDeclarations,
         conflictFreePayload.isPresent(),
         consequences,
         login,
-        SettingsImpact.compare(
+        ServerSettingsImpact.compare(
             comparison, sourceState, conflictFreePayload.orElse(payload), decrypted, checks),
-        decrypted.snapshot().filter(OpenSnapshot::isAuthentic).isPresent(),
-        checks.attempt(() -> backupHasNewerVersion(comparison, decrypted)).orElse(false),
+        decrypted.toRestore().filter(OpenSnapshot::isAuthentic).isPresent(),
+        checks.runOrSkip(() -> backupHasNewerVersion(comparison, decrypted)).orElse(false),
         checks.firstSkipReason());
   }
 
@@ -106,24 +107,24 @@ public record RestoreImpact(
    */
   private static boolean backupHasNewerVersion(
       ClusterComparison comparison, DecryptedSnapshots decrypted) throws IOException {
-    if (decrypted.targetSnapshot().isEmpty() || decrypted.snapshot().isEmpty()) {
+    if (decrypted.currentOfTarget().isEmpty() || decrypted.toRestore().isEmpty()) {
       return false;
     }
-    ServerVersion recordedVersion = ServerVersion.of(decrypted.targetSnapshot().get());
+    ServerVersion recordedVersion = ServerVersion.of(decrypted.currentOfTarget().get());
     return comparison.target().version().isOlderThan(recordedVersion)
-        && ServerVersion.of(decrypted.snapshot().get()).isOlderThan(recordedVersion);
+        && ServerVersion.of(decrypted.toRestore().get()).isOlderThan(recordedVersion);
   }
 
   private static Optional<RestorePayload> withoutDeclarationConflicts(
       RestorePayload payload,
       Optional<ConfigFileDeclarations> declarations,
       DecryptedSnapshots decrypted,
-      OptionalChecks checks)
+      BestEffortChecks checks)
       throws IOException, InterruptedException {
-    if (!(payload instanceof PlainRestore plain)) {
+    if (!(payload instanceof PlainPayload plain)) {
       return Optional.of(payload);
     }
-    Optional<OpenSnapshot> snapshot = decrypted.snapshot();
+    Optional<OpenSnapshot> snapshot = decrypted.toRestore();
     if (snapshot.isEmpty() || declarations.isEmpty()) {
       return Optional.empty();
     }
@@ -134,9 +135,9 @@ public record RestoreImpact(
           "The CLI normally removes audit devices and plugins that conflict with the server's configuration file. It won't do so here, because the snapshot can't be checked for tampering.");
       return Optional.empty();
     }
-    return checks.attempt(() ->
+    return checks.runOrSkip(() ->
         plain.withoutConflictsWith(
-            declarations.get(), snapshot.get(), decrypted.targetSnapshot(), checks));
+            declarations.get(), snapshot.get(), decrypted.currentOfTarget(), checks));
   }
 
   /** Returns whether the snapshot was compared with the cluster's current data. */

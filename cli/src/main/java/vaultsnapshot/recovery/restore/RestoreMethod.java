@@ -27,7 +27,7 @@ public enum RestoreMethod {
       return REWRITTEN;
     }
     if (comparison.hasNewClusterOption()
-        || comparison.sourceRelation() == ClusterComparison.SourceRelation.TARGET) {
+        || comparison.sourceRelation() == ClusterComparison.SourceRelation.SAME_CLUSTER) {
       return PLAIN;
     }
     // Another cluster with the same KMS key would accept the snapshot unchanged, but lose its root
@@ -42,6 +42,6 @@ public enum RestoreMethod {
   public RestoreMethod rewrittenIfCopy(SourceClusterState sourceState) {
     // Rewriting removes the leases. A copy that had them would revoke them, and so delete the
     // source cluster's database users.
-    return sourceState == SourceClusterState.RUNS ? REWRITTEN : this;
+    return sourceState == SourceClusterState.STILL_RUNNING ? REWRITTEN : this;
   }
 }

@@ -23,7 +23,7 @@ public record RestoreResult(
    * Returns false if the checks after the restore found that clients may still be paused, or that a
    * mount or policy doesn't work.
    */
-  public boolean isUsable() {
+  public boolean isClusterUsable() {
     return !pauseState.mayBePaused()
         && mountCheck.errorsByMount().isEmpty()
         && policyCheck.errorsByPolicy().isEmpty();

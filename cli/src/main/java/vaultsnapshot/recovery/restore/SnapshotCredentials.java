@@ -85,6 +85,6 @@ record SnapshotCredentials(
 
   /** A copy gets none of the snapshot's tokens. */
   private boolean isCopy() {
-    return sourceState == SourceClusterState.RUNS;
+    return sourceState == SourceClusterState.STILL_RUNNING;
   }
 }

@@ -47,7 +47,7 @@ public final class PlanMacs {
    * Returns checksums for a plan that is made without keys. Anyone can compute them, so the states
    * of its changes must not depend on secret values.
    */
-  public static PlanMacs withoutKeys(JsonObject request) {
+  public static PlanMacs withoutKeyring(JsonObject request) {
     return new PlanMacs(("vault-snapshot saved plan " + request).getBytes(UTF_8));
   }
 

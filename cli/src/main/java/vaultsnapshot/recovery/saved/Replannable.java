@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.saved;
 
 import java.io.IOException;
 import vaultsnapshot.recovery.plan.ComparedPaths;
-import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.Plan;
 
 /**
@@ -18,5 +18,5 @@ public interface Replannable<R> {
   ComparedPaths comparedPaths();
 
   /** Plans the run again, leaving out the changes at exactly these paths. */
-  R replanWithout(PathsLeftOut paths) throws IOException, InterruptedException;
+  R replanWithout(DroppedPaths paths) throws IOException, InterruptedException;
 }

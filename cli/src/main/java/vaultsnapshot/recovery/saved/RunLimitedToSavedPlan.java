@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
@@ -23,9 +23,9 @@ public record RunLimitedToSavedPlan<R>(
 
   public static <R extends Replannable<R>> RunLimitedToSavedPlan<R> of(
       R freshRun, SavedPlanCheck check) throws IOException, InterruptedException {
-    PathsLeftOut leftOut = check.findUnlistedPaths(freshRun.plan());
+    DroppedPaths leftOut = check.findUnlistedPaths(freshRun.plan());
     R limitedRun =
-        leftOut.equals(PathsLeftOut.NOTHING) ? freshRun : freshRun.replanWithout(leftOut);
+        leftOut.equals(DroppedPaths.NOTHING) ? freshRun : freshRun.replanWithout(leftOut);
     List<Skip> outdatedReasons =
         check.findOutdatedReasons(freshRun.plan(), freshRun.comparedPaths(), limitedRun.plan());
     Set<FullPath> unlistedPaths = new HashSet<>(leftOut.notInSavedPlan());

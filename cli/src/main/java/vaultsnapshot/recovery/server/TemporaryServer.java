@@ -30,7 +30,7 @@ import vaultsnapshot.recovery.cluster.NetworkSpeed;
 import vaultsnapshot.recovery.cluster.PauseState;
 import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.cluster.TargetCluster;
-import vaultsnapshot.recovery.restore.RewrittenRestore;
+import vaultsnapshot.recovery.restore.RewrittenPayload;
 import vaultsnapshot.recovery.restore.check.TargetCheck;
 import vaultsnapshot.recovery.restore.send.Restore;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -184,12 +184,12 @@ public final class TemporaryServer implements AutoCloseable {
       throws IOException, InterruptedException {
     VaultSession cluster = session.withDeadline(deadline);
     try (OpenSnapshot emptyServerSnapshot = openSnapshotOfEmptyServer(cluster)) {
-      RewrittenRestore rewrittenRestore =
-          RewrittenRestore.prepare(
+      RewrittenPayload rewrittenRestore =
+          RewrittenPayload.prepare(
               snapshot,
               version,
               emptyServerSnapshot,
-              SnapshotRewriter.Purpose.ISOLATED,
+              SnapshotRewriter.Purpose.ISOLATED_COPY,
               _ -> Set.of(""),
               Optional.empty());
       TargetCluster target = TargetCluster.read(cluster);

@@ -16,10 +16,10 @@ final class ChecksumsCheck {
     return switch (openSnapshot.authenticity()) {
       case AUTHENTIC -> new TrustFinding(CheckResult.AUTHENTIC);
       case TWO_SEAL_KEYS -> twoKeysFinding;
-      case SPARE_KEY ->
+      case SPARE_KEY_USED ->
           new TrustFinding(CheckResult.SPARE_KEY_USED, SnapshotWarning.SPARE_KEY_USED.note());
       case UNCHECKED ->
-          sealedSnapshot.hasTwoStaticKeyIds()
+          sealedSnapshot.needsTwoStaticKeys()
               ? twoKeysFinding
               : new TrustFinding(
                   CheckResult.SEAL_KEY_UNAVAILABLE,

@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
-import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
@@ -33,7 +33,8 @@ record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot fr
    * The record formats in which each item has its own storage key, so that a missing key means that
    * the item was deleted.
    */
-  private static final Set<Form> FORMS_WITH_KEY_PER_ITEM = Set.of(Form.JSON, Form.APP_ROLE);
+  private static final Set<RecordFormat> FORMS_WITH_KEY_PER_ITEM =
+      Set.of(RecordFormat.JSON, RecordFormat.APP_ROLE);
 
   /** Returns the current paths of the created items that match the selection. */
   List<FullPath> pathsSelectedBy(UndoSelection selection) throws IOException {
@@ -51,7 +52,7 @@ record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot fr
         .filter(item -> !deletedKeys.contains(item.parsedKey().storageKey()))
         .flatMap(item -> item.paths().stream().sorted().limit(1))
         .map(FullPath::new)
-        .filter(path -> selectionToList.wants(ItemRef.of("", path)))
+        .filter(path -> selectionToList.selects(ItemRef.of("", path)))
         .flatMap(path -> currentIdentityPaths.getOrDefault(path, Optional.of(path)).stream())
         .toList();
   }
@@ -72,8 +73,7 @@ record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot fr
             .filter(parsedKey -> prefixes.contains(parsedKey.mountStoragePrefix()))
             .map(ParsedStorageKey::storageKey)
             .collect(Collectors.toCollection(HashSet::new));
-    KnownDamage.withDamagedRecords(freshSnapshot)
-        .scan(Set.copyOf(keys), (key, _) -> keys.remove(key));
+    KnownDamage.unfiltered(freshSnapshot).scan(Set.copyOf(keys), (key, _) -> keys.remove(key));
     return keys;
   }
 

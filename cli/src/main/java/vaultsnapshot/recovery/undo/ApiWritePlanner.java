@@ -13,9 +13,9 @@ import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.merge.WantedWrite;
+import vaultsnapshot.recovery.plan.EarlierKvVersion;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
-import vaultsnapshot.recovery.plan.FormerVersion;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
@@ -49,7 +49,7 @@ final class ApiWritePlanner {
     this.wantedWrites = wantedWrites;
     for (WantedWrite write : wantedWrites) {
       if (write instanceof WantedWrite.Settings settings
-          && settings.type().form() == RecordType.Form.KV_SETTINGS) {
+          && settings.type().form() == RecordType.RecordFormat.KV_SETTINGS) {
         settingsByEngine.put(settings.mount().uuid(), settings.wanted());
       }
     }
@@ -162,7 +162,7 @@ final class ApiWritePlanner {
   }
 
   /** Returns the current version, if the user can still roll back to it after the write. */
-  private Optional<FormerVersion> formerVersion(
+  private Optional<EarlierKvVersion> formerVersion(
       WantedWrite.KvSecret secret, SecretState now, KvVersionLimits limits)
       throws IOException, InterruptedException {
     boolean replacesVersion = secret.revertsValue() && hasVersions(now) && hasCurrentValue(now);
@@ -170,7 +170,7 @@ final class ApiWritePlanner {
       return Optional.empty();
     }
     return Optional.of(
-        new FormerVersion(
+        new EarlierKvVersion(
             secret.namespace(),
             secret.mount().path().resolve(now.name()),
             now.version(),

@@ -10,8 +10,8 @@ import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.UnrevertedChange;
+import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
-import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
@@ -41,8 +41,7 @@ final class DamagedItemFilter {
     damagedIncidentItems = new LinkedHashSet<>(unreadableInSnapshots);
     allDamagedItems = new HashSet<>(unreadableInSnapshots);
     for (UnreadableItem item :
-        new UnreadableItems(olderSnapshot, List.of(KnownDamage.hiddenByView(freshSnapshot)))
-            .all()) {
+        new UnreadableItems(olderSnapshot, List.of(KnownDamage.hiddenIn(freshSnapshot))).all()) {
       allDamagedItems.add(item);
       if (changes.stream().anyMatch(change -> touches(change, item))) {
         damagedIncidentItems.add(item);
@@ -72,7 +71,7 @@ final class DamagedItemFilter {
         excludedPrefixes,
         selection.oldCredentialPaths(),
         selection.unwritableIds(),
-        selection.pathsLeftOut().mergedWith(PathsLeftOut.excluding(excludedItemPaths)));
+        selection.droppedPaths().mergedWith(DroppedPaths.excluding(excludedItemPaths)));
   }
 
   /**
@@ -83,9 +82,9 @@ final class DamagedItemFilter {
     List<UnrevertedChange> unrevertedChanges = new ArrayList<>();
     for (UnreadableItem damagedItem : damagedIncidentItems) {
       ItemRef item = ItemRef.of(damagedItem.path(), new FullPath(damagedItem.path()));
-      if (selection.wants(item)
+      if (selection.selects(item)
           || (item.path().isPrefix()
-              && selection.wantsPartOf(item.path())
+              && selection.selectsPartOf(item.path())
               && !selection.excludes(item))) {
         unrevertedChanges.add(
             new UnrevertedChange(item, MergeSkipReason.of(damagedItem), List.of()));

@@ -149,6 +149,7 @@ public final class DeletedMountOrKey {
     }
     byte[] record = records.get(item.parsedKey().storageKey());
     return record != null
-        && !ItemComparison.forward(transitKey.get(), parseTransitKey(item, record)).isRecreated();
+        && !ItemComparison.earlierToLater(transitKey.get(), parseTransitKey(item, record))
+            .isRecreated();
   }
 }

@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.write.Repairs;
 import vaultsnapshot.recovery.write.api.LiveMounts;
-import vaultsnapshot.recovery.write.api.StoredIssuers;
+import vaultsnapshot.recovery.write.api.PkiIssuerChecks;
 import vaultsnapshot.vault.DataApi;
 
 /**
@@ -37,7 +37,7 @@ record FollowUpFinder(
   List<UnrevertedChange> findRevokedCas() throws IOException, InterruptedException {
     LiveMounts liveMounts = new LiveMounts(DataApi.of(cluster.session(), ""));
     Set<ItemRef> revokedIssuers =
-        StoredIssuers.findRevoked(
+        PkiIssuerChecks.findRevoked(
                 olderMounts, olderMounts.all(), this::isSelectedAndDeleted, liveMounts)
             .keySet();
     return revokedIssuers.stream()
@@ -50,7 +50,7 @@ record FollowUpFinder(
     if (wasMountDeleted) {
       return selection.wantsItemOfDeletedMount(mount.path(), item);
     }
-    return selection.wants(item)
+    return selection.selects(item)
         && takesPartInMerge(item.id())
         && !states.after.items().containsKey(item.id());
   }
@@ -79,7 +79,7 @@ record FollowUpFinder(
       return selection.wantsItemOfDeletedMount(mount.path(), item);
     }
     return isSelectedAndDeleted(mount, item)
-        || (selection.wants(item) && takesPartInMerge(item.id()));
+        || (selection.selects(item) && takesPartInMerge(item.id()));
   }
 
   /**

@@ -5,7 +5,7 @@ import java.io.IOException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.ChangedSincePlan;
-import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.merge.WantedWrite;
@@ -27,7 +27,7 @@ import vaultsnapshot.vault.DataApi;
  */
 record ItemProbes(Task<DataApi> apiSupplier, SnapshotMounts olderMounts, boolean isOpenBao) {
 
-  Probe.ItemState read(WantedWrite.Item item) throws IOException, InterruptedException {
+  WriteProbe.ItemState read(WantedWrite.Item item) throws IOException, InterruptedException {
     ParsedStorageKey parsedKey = item.wantedOrCurrent().parsedKey();
     // Determine whether the wanted item is in Vault's or OpenBao's format. If the item still
     // exists, it was merged into the running cluster's format. If it was deleted, it comes
@@ -49,7 +49,8 @@ record ItemProbes(Task<DataApi> apiSupplier, SnapshotMounts olderMounts, boolean
                 : isSame(comparer.compare(parsedKey, item.current())));
   }
 
-  Probe.ItemState read(WantedWrite.Settings settings) throws IOException, InterruptedException {
+  WriteProbe.ItemState read(WantedWrite.Settings settings)
+      throws IOException, InterruptedException {
     ApiComparer comparer =
         new ApiComparer(
             requireLiveMount(settings.mount()), new SourceAndTargetProducts(isOpenBao, isOpenBao));
@@ -65,7 +66,7 @@ record ItemProbes(Task<DataApi> apiSupplier, SnapshotMounts olderMounts, boolean
    * record can be outdated, so the wanted path is derived from the current location of the quota's
    * mount, or taken from the live quota if the path isn't being reverted.
    */
-  Probe.ItemState read(WantedWrite.Quota quota) throws IOException, InterruptedException {
+  WriteProbe.ItemState read(WantedWrite.Quota quota) throws IOException, InterruptedException {
     LiveMount systemMount = requireLiveMount(olderMounts.systemMount(""));
     String name = quota.wanted().parsedKey().itemName();
     JsonObject wantedFields = quota.wanted().fields();
@@ -96,15 +97,16 @@ record ItemProbes(Task<DataApi> apiSupplier, SnapshotMounts olderMounts, boolean
                         systemMount, name, quota.current().get().fields(), livePath)));
   }
 
-  private static Probe.ItemState classifyState(
+  private static WriteProbe.ItemState classifyState(
       LiveComparison wantedComparison, Task<Boolean> isUnchangedCheck)
       throws IOException, InterruptedException {
     if (isSame(wantedComparison)) {
-      return Probe.DONE;
+      return WriteProbe.DONE;
     }
-    return wantedComparison.difference().state() != Difference.State.FINAL && isUnchangedCheck.run()
-        ? new Probe.Pending(wantedComparison.write())
-        : Probe.CHANGED;
+    return wantedComparison.difference().state() != Difference.State.WONT_WRITE
+            && isUnchangedCheck.run()
+        ? new WriteProbe.Pending(wantedComparison.write())
+        : WriteProbe.CHANGED;
   }
 
   private static boolean isSame(LiveComparison comparison) {
@@ -121,7 +123,7 @@ record ItemProbes(Task<DataApi> apiSupplier, SnapshotMounts olderMounts, boolean
    */
   LiveMount requireLiveMount(NamespacedMount mount) throws IOException, InterruptedException {
     LiveMount live = LiveMount.of(apiSupplier.run(), mount);
-    if (!mount.entry().existsInEveryNamespace()) {
+    if (!mount.entry().isDefaultMount()) {
       live.requireUnchanged();
     }
     return live;

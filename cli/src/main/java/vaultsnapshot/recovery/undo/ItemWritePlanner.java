@@ -71,7 +71,7 @@ final class ItemWritePlanner {
       // itself, because only the merge knows which credentials the incident changed.
       difference = difference.withoutOmissions();
     }
-    if (item.parsedKey().type().form() == RecordType.Form.APP_ROLE
+    if (item.parsedKey().type().form() == RecordType.RecordFormat.APP_ROLE
         && comparison.overwritesAnotherItemsRecord(
             freshMounts.snapshot().readRecords(item.records().keySet()))) {
       difference = difference.withProblems(List.of(ItemProblem.ROLE_ID_TAKEN.note()));
@@ -141,7 +141,8 @@ final class ItemWritePlanner {
     return wantedWrite.wantedOrCurrent().parsedKey().type().holdsKeyMaterial()
         && wantedWrite.revertsCredentials()
         && wantedWrite.current().isPresent()
-        && !CaRecords.haveSameMaterial(wantedWrite.wantedOrCurrent(), wantedWrite.current().get());
+        && !CaRecords.haveSameCertificateOrKey(
+            wantedWrite.wantedOrCurrent(), wantedWrite.current().get());
   }
 
   private String findFreeName(StoredItem currentItem) throws IOException {

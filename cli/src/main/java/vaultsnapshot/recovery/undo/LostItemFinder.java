@@ -75,7 +75,7 @@ final class LostItemFinder {
   /** Returns the item in the reader's record, unless it is internal or has expired by now. */
   private Optional<LostItem> readItem(Namespace namespace, EntryReader reader) throws IOException {
     ParsedStorageKey parsedKey = olderKeyParser.parse(reader.key());
-    RecordType.Form form = parsedKey.type().form();
+    RecordType.RecordFormat form = parsedKey.type().form();
     if (!form.isUserItem() && !form.hasDefaults()) {
       return Optional.empty();
     }

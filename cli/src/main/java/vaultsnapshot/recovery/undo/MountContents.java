@@ -44,7 +44,7 @@ final class MountContents {
         List.of(mounts.storagePrefixOf(mount)),
         (key, content) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
-          RecordType.Form form = parsedKey.type().form();
+          RecordType.RecordFormat form = parsedKey.type().form();
           if (form.isUserItem() || form.hasDefaults()) {
             byte[] record = content.read();
             byte[] hash = Sha256.newDigest().digest(record);
@@ -77,7 +77,7 @@ final class MountContents {
           !Arrays.equals(
               recordHashesById.get(part.id()), earlierContents.recordHashesById.get(part.id()));
       if (earlierPart == null
-          || (wasWritten && !ItemComparison.forward(earlierPart, part).isSame())) {
+          || (wasWritten && !ItemComparison.earlierToLater(earlierPart, part).isSame())) {
         changedPaths.add(relativePathOf(part));
       }
     }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.apply.Phase;
-import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.merge.MountMerge;
 import vaultsnapshot.recovery.merge.WantedWrite;
@@ -66,7 +66,7 @@ public record MountMoves(
               : MountMerge.atTemporaryPath(nextMove.targetMount());
       steps.add(
           WriteStep.of(
-              Phase.MOVES,
+              Phase.MOUNT_MOVES,
               nextMove.currentMount().namespace(),
               List.of(nextMove.change()),
               () -> readMoveState(nextMove.currentMount(), target)));
@@ -87,16 +87,16 @@ public record MountMoves(
         .anyMatch(other -> other.targetMount().path().overlaps(move.currentMount().path()));
   }
 
-  private Probe.ItemState readMoveState(NamespacedMount currentMount, NamespacedMount target)
+  private WriteProbe.ItemState readMoveState(NamespacedMount currentMount, NamespacedMount target)
       throws IOException, InterruptedException {
     LiveMount liveMount = LiveMount.of(apiSupplier.run(), currentMount);
     if (Remount.isAtTargetPath(apiSupplier.run(), target)) {
-      return Probe.DONE;
+      return WriteProbe.DONE;
     }
     if (!Remount.isAtTargetPath(apiSupplier.run(), currentMount)) {
       throw liveMount.changedSincePlanError();
     }
-    return new Probe.Pending(() -> Remount.move(liveMount, target));
+    return new WriteProbe.Pending(() -> Remount.move(liveMount, target));
   }
 
   /**
@@ -113,7 +113,7 @@ public record MountMoves(
         Phase.DATA,
         successor.namespace(),
         List.of(change),
-        Probe.ofUnverifiableRequest(() -> {
+        WriteProbe.ofUnverifiableRequest(() -> {
           try {
             Remount.rewriteQuotaPaths(
                 apiSupplier.run(),

@@ -112,14 +112,14 @@ final class MountWritePlanner {
    */
   private List<MountItem> findLeftOutItems(WantedWrite.WholeMount wantedWrite) throws IOException {
     FullPath path = wantedWrite.original().path();
-    boolean wantsAll = selection.wants(wantedWrite.item());
+    boolean wantsAll = selection.selects(wantedWrite.item());
     if (wantsAll && !selection.excludesPartOf(path)) {
       return List.of();
     }
-    return MountItem.allOf(olderMounts, wantedWrite.original()).stream()
+    return MountItem.allOmittableIn(olderMounts, wantedWrite.original()).stream()
         .filter(each ->
             selection.excludes(each.item())
-                || !(wantsAll || each.belongsToWholeMount() || selection.wants(each.item())))
+                || !(wantsAll || each.belongsToWholeMount() || selection.selects(each.item())))
         .toList();
   }
 

@@ -25,10 +25,10 @@ import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.plan.ComparedPaths;
-import vaultsnapshot.recovery.plan.FormerVersion;
+import vaultsnapshot.recovery.plan.DroppedPaths;
+import vaultsnapshot.recovery.plan.EarlierKvVersion;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -47,7 +47,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   private final CurrentCluster cluster;
   private final WritePlan writePlan;
   private final Plan plan;
-  private final List<FormerVersion> versionsAtStart;
+  private final List<EarlierKvVersion> incidentStartVersions;
   private Optional<PausePlan> pause = Optional.empty();
   private Optional<List<FullPath>> cachedDifferingPaths = Optional.empty();
 
@@ -92,7 +92,8 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
     this.cluster = cluster;
     this.writePlan = writePlan;
     this.plan = plan;
-    this.versionsAtStart = VersionsAtStart.find(inputs.incident(), plan, cluster.snapshot());
+    this.incidentStartVersions =
+        IncidentStartVersions.find(inputs.incident(), plan, cluster.snapshot());
   }
 
   /** Plans the undo of the selected changes against a fresh snapshot of the running cluster. */
@@ -136,7 +137,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
     }
     if (inputs.incident().mode().revertsEarlierRun()) {
       notices.addAll(
-          CreatedAccess.warningsFor(
+          CreatedAccessWarning.warningsFor(
               writePlan.plan(), List.of(inputs.incident().olderMounts(), cluster.mounts())));
     }
     if (inputs.incident().serverVersions().size() > 1) {
@@ -164,8 +165,8 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   /**
    * Returns the KV versions that were current at the user's start time, and that no snapshot has.
    */
-  public List<FormerVersion> versionsAtStart() {
-    return versionsAtStart;
+  public List<EarlierKvVersion> incidentStartVersions() {
+    return incidentStartVersions;
   }
 
   /** Returns how the incident changed each policy that was edited again afterwards. */
@@ -246,8 +247,8 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   }
 
   @Override
-  public PlannedUndo replanWithout(PathsLeftOut paths) throws IOException, InterruptedException {
-    return planFor(inputs, selection.withPathsLeftOut(selection.pathsLeftOut().mergedWith(paths)));
+  public PlannedUndo replanWithout(DroppedPaths paths) throws IOException, InterruptedException {
+    return planFor(inputs, selection.withPathsLeftOut(selection.droppedPaths().mergedWith(paths)));
   }
 
   /**
@@ -281,16 +282,16 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   public PlannedUndo replanWithSelection(UndoSelection newSelection)
       throws IOException, InterruptedException {
     SelectionCheck.requirePathsMatchChanges(newSelection, _ -> true, inputs.incident());
-    return planFor(inputs, newSelection.withPathsLeftOut(selection.pathsLeftOut()));
+    return planFor(inputs, newSelection.withPathsLeftOut(selection.droppedPaths()));
   }
 
   @Override
-  public void deleteClusterSnapshot() throws IOException {
+  public void deleteTemporarySnapshot() throws IOException {
     inputs.clusterReader().deleteSnapshotFile();
   }
 
   @Override
-  public RunResult conclude(RunResult writeResult) throws IOException, InterruptedException {
+  public RunResult finalResult(RunResult writeResult) throws IOException, InterruptedException {
     try (CurrentClusterReader verificationReader = new CurrentClusterReader(inputs.connection())) {
       UndoVerdict verdict =
           UndoVerdict.of(inputs.incident(), selection, verificationReader.readWithoutTokenCheck());

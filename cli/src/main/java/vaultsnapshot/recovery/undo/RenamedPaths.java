@@ -96,11 +96,11 @@ final class RenamedPaths {
 
   private static Set<FullPath> unmatchedPaths(Set<FullPath> typed, Stream<FullPath> items) {
     Set<FullPath> unmatchedPaths = new HashSet<>(typed);
-    items.forEach(item -> UndoSelection.pathsThatSelect(item).forEach(unmatchedPaths::remove));
+    items.forEach(item -> UndoSelection.pathAndAncestors(item).forEach(unmatchedPaths::remove));
     return unmatchedPaths;
   }
 
   private static boolean selects(Set<FullPath> typed, FullPath item) {
-    return !Collections.disjoint(typed, UndoSelection.pathsThatSelect(item));
+    return !Collections.disjoint(typed, UndoSelection.pathAndAncestors(item));
   }
 }

@@ -33,7 +33,7 @@ final class SecretTimes {
     Map<FullPath, WriteTimes> timesByPath = new HashMap<>();
     Map<String, ParsedStorageKey> candidates = new HashMap<>();
     for (ChangedItem item : changes) {
-      if (item.parsedKey().type().form() == RecordType.Form.KV_METADATA
+      if (item.parsedKey().type().form() == RecordType.RecordFormat.KV_METADATA
           && item.change().at().isPresent()) {
         // Start with only the time of the last change, so that the plan can show it even if the
         // scan below can't determine the times of all changes.

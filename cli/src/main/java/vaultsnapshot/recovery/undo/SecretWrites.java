@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.StepWriter;
+import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.merge.SecretState;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.snapshot.LazyContent;
@@ -69,21 +69,23 @@ record SecretWrites(LiveMount engine, StepWriter writer) {
   private void write(WantedWrite.KvSecret secret, LazyContent<Optional<KvSecret>> value)
       throws IOException, InterruptedException {
     writer.tryWrite(
-        secret.item().path(), Probe.withoutReadBack(() -> probeSecret(secret, value.read())));
+        secret.item().path(), WriteProbe.withoutReadBack(() -> probeSecret(secret, value.read())));
   }
 
-  private Probe.ItemState probeSecret(WantedWrite.KvSecret secret, Optional<KvSecret> value)
+  private WriteProbe.ItemState probeSecret(WantedWrite.KvSecret secret, Optional<KvSecret> value)
       throws IOException, InterruptedException {
     LiveSecret liveSecret = new LiveSecret(engine, secret.old().name(), Json.of());
     if (isAsExpected(liveSecret, secret)) {
-      return new Probe.Pending(() -> liveSecret.write(secret.settings(), value));
+      return new WriteProbe.Pending(() -> liveSecret.write(secret.settings(), value));
     }
     boolean hasValue =
         value.isEmpty()
             ? liveSecret.hasMetadata()
             : liveSecret.hasNewValue(
                 value.get(), secret.current().map(SecretState::version).orElse(0L));
-    return hasValue && liveSecret.hasSettings(secret.settings()) ? Probe.DONE : Probe.CHANGED;
+    return hasValue && liveSecret.hasSettings(secret.settings())
+        ? WriteProbe.DONE
+        : WriteProbe.CHANGED;
   }
 
   private boolean isAsExpected(LiveSecret liveSecret, WantedWrite.KvSecret secret)
@@ -114,7 +116,8 @@ record SecretWrites(LiveMount engine, StepWriter writer) {
    * cancels those deletions. The write undeletes the versions, which makes Vault recompute their
    * deletion time from the current settings.
    */
-  static Probe.ItemState probeUndelete(LiveMount engine, WantedWrite.CancelDeletions cancellation)
+  static WriteProbe.ItemState probeUndelete(
+      LiveMount engine, WantedWrite.CancelDeletions cancellation)
       throws IOException, InterruptedException {
     JsonObject versions =
         Json.objectOrEmpty(
@@ -131,8 +134,8 @@ record SecretWrites(LiveMount engine, StepWriter writer) {
                     .isPresent())
             .toList();
     return versionsToUndelete.isEmpty()
-        ? Probe.DONE
-        : new Probe.Pending(() ->
+        ? WriteProbe.DONE
+        : new WriteProbe.Pending(() ->
             engine.write(
                 "undelete/" + cancellation.secretName(), Json.of("versions", versionsToUndelete)));
   }

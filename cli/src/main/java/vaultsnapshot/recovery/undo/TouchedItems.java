@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
-import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
@@ -41,8 +41,12 @@ final class TouchedItems {
   /**
    * The records that the merge compares as an {@link ItemPart}, and never copies from the snapshot.
    */
-  private static final Set<Form> COMPARE_ONLY_FORMS =
-      EnumSet.of(Form.KV_SETTINGS, Form.AUTOPILOT, Form.AUDIT_DEVICES, Form.NAMESPACE);
+  private static final Set<RecordFormat> COMPARE_ONLY_FORMS =
+      EnumSet.of(
+          RecordFormat.KV_SETTINGS,
+          RecordFormat.AUTOPILOT,
+          RecordFormat.AUDIT_DEVICES,
+          RecordFormat.NAMESPACE);
 
   private final SnapshotMounts older;
   private final StorageKeyParser olderKeyParser;
@@ -149,20 +153,20 @@ final class TouchedItems {
 
   /** Adds the item that a changed record belongs to. Each kind of item is read in its own way. */
   void add(ParsedStorageKey parsedKey, Set<String> ids) {
-    Form form = parsedKey.type().form();
-    if (form == Form.IDENTITIES) {
+    RecordFormat form = parsedKey.type().form();
+    if (form == RecordFormat.IDENTITIES) {
       // A namespace's entities and groups are always read together.
       identityPrefixes.add(parsedKey.mountStoragePrefix());
-    } else if (form == Form.KV_METADATA || form == Form.OPAQUE) {
+    } else if (form == RecordFormat.KV_METADATA || form == RecordFormat.OPAQUE) {
       // These are the forms of secrets in KV v2 and KV v1.
       addSecret(parsedKey, ids.iterator().next());
     } else if (olderKeyParser.isRecoverable(parsedKey) && !COMPARE_ONLY_FORMS.contains(form)) {
       storedItems.add(parsedKey, ids);
-    } else if (form == Form.AUDIT_DEVICES) {
+    } else if (form == RecordFormat.AUDIT_DEVICES) {
       // Scan the records of all audit devices, because OpenBao stores a device under a new storage
       // key when it is enabled again.
       auditDevicePrefixes.add(parsedKey.storageKey().replaceFirst("audit/.*", "audit"));
-    } else if (form != Form.MOUNTS) { // All mounts are read anyway.
+    } else if (form != RecordFormat.MOUNTS) { // All mounts are read anyway.
       compareOnlyKeys.add(parsedKey.storageKey());
     }
   }
@@ -209,7 +213,7 @@ final class TouchedItems {
       String prefix = mounts.storagePrefixOf(mount);
       boolean isNewAndEmpty =
           older.byUuid(mount.uuid()).isEmpty()
-              && !mount.entry().existsInEveryNamespace()
+              && !mount.entry().isDefaultMount()
               && mounts.namespaceContaining(mount).isMountEmpty(mount.entry());
       mountsByUuid.put(
           mount.uuid(),
@@ -239,7 +243,8 @@ final class TouchedItems {
         Stream.concat(compareOnlyKeys.stream(), auditDevicePrefixes.stream()).toList(),
         (key, content) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
-          if (compareOnlyKeys.contains(key) || parsedKey.type().form() == Form.AUDIT_DEVICES) {
+          if (compareOnlyKeys.contains(key)
+              || parsedKey.type().form() == RecordFormat.AUDIT_DEVICES) {
             RecordReader.read(parsedKey, content.read(), takenAt)
                 .forEach(part -> parts.put(part.id(), part));
           }

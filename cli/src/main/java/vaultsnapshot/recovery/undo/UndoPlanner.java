@@ -29,9 +29,9 @@ import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.pause.PauseContent;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
@@ -42,8 +42,8 @@ import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.write.BlockerFinder;
 import vaultsnapshot.recovery.write.LiveOperatorRights;
-import vaultsnapshot.recovery.write.Obstacles;
 import vaultsnapshot.recovery.write.OperatorTokenCheck;
 import vaultsnapshot.recovery.write.roles.RoleWrites;
 import vaultsnapshot.vault.DataApi;
@@ -151,7 +151,7 @@ public final class UndoPlanner {
         .unrevertedChanges()
         .forEach(unrevertedChange -> skipped.add(unrevertedChange.asSkip()));
     addedPaths.forEach(
-        path -> skipped.add(new Skip(path, Skip.Category.ADDED, IntendedOmission.ADDED.note())));
+        path -> skipped.add(new Skip(path, Skip.Category.ADDED, OmissionReason.ADDED.note())));
     return skipped;
   }
 
@@ -287,7 +287,7 @@ public final class UndoPlanner {
               .map(now -> new FullPath(now.path()))
               .orElseGet(() -> pathInCurrentMount(item.mount(), write));
       case WantedWrite.Settings settings ->
-          settings.type().form() == RecordType.Form.TUNING
+          settings.type().form() == RecordType.RecordFormat.TUNING
               ? settings.mount().tuningPath()
               : pathInCurrentMount(settings.mount(), write);
       case WantedWrite.KvSecret secret -> pathInCurrentMount(secret.mount(), write);
@@ -343,7 +343,7 @@ public final class UndoPlanner {
     OperatorTokenCheck tokenCheck =
         new OperatorTokenCheck(
             cluster, identities, method -> mountsLosingTokens.contains(method.uuid()));
-    return Obstacles.find(older, cluster, pause, tokenCheck, replacedPaths::contains);
+    return BlockerFinder.find(older, cluster, pause, tokenCheck, replacedPaths::contains);
   }
 
   /**
@@ -411,7 +411,7 @@ public final class UndoPlanner {
   private List<Note> findOccupiedMounts(PauseContent content) throws IOException {
     List<Note> reasons = new ArrayList<>();
     for (NamespacedMount mount : content.mounts()) {
-      reasons.addAll(Obstacles.findPathConflicts(mount, older, cluster.mounts(), content));
+      reasons.addAll(BlockerFinder.findPathConflicts(mount, older, cluster.mounts(), content));
     }
     return reasons;
   }

@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.apply.Phase;
-import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.StepWriter;
+import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.merge.ClusterState;
 import vaultsnapshot.recovery.merge.MountState;
@@ -152,7 +152,7 @@ public final class UndoSteps {
                     writer.clearAdvice(cancellation.item().path());
                   } else {
                     writer.tryWrite(
-                        Probe.withoutReadBack(() ->
+                        WriteProbe.withoutReadBack(() ->
                             SecretWrites.probeUndelete(
                                 probes.requireLiveMount(cancellation.mount()), cancellation)));
                   }
@@ -167,12 +167,12 @@ public final class UndoSteps {
             cancellation.deletionTimes().keySet().toArray());
     steps.add(
         new WriteStep(
-            Phase.CHECK,
+            Phase.CHECK_UNCHANGED,
             cancellation.namespace(),
             List.of(listedWrite.change()),
             writer -> {
               writer.setAdviceIfUnfinished(cancellation.item().path(), undeleteAdvice);
-              writer.tryWrite(() -> Probe.DONE);
+              writer.tryWrite(() -> WriteProbe.DONE);
             }));
   }
 
@@ -184,12 +184,12 @@ public final class UndoSteps {
   private void addItem(ListedWrite<WantedWrite.Item> item)
       throws IOException, InterruptedException {
     String namespace = item.wantedWrite().namespace();
-    Probe probe = () -> probes.read(item.wantedWrite());
+    WriteProbe probe = () -> probes.read(item.wantedWrite());
     if (Policies.isPolicy(namespace, item.change().path())) {
       steps.addAll(Policies.steps(namespace, item.change(), probe, operator.run()));
     } else {
       addStep(
-          item.wantedWrite().mount().entry().existsInEveryNamespace() ? Phase.SYSTEM : Phase.DATA,
+          item.wantedWrite().mount().entry().isDefaultMount() ? Phase.SYSTEM : Phase.DATA,
           item,
           probe);
     }
@@ -218,13 +218,13 @@ public final class UndoSteps {
             .build());
   }
 
-  private void addStep(Phase phase, ListedWrite<?> write, Probe probe) {
+  private void addStep(Phase phase, ListedWrite<?> write, WriteProbe probe) {
     steps.add(
         WriteStep.of(
             phase,
             write.wantedWrite().namespace(),
             List.of(write.change()),
-            Probe.withoutReadBack(probe)));
+            WriteProbe.withoutReadBack(probe)));
   }
 
   private <T extends WantedWrite> List<ListedWrite<T>> writesOfType(Class<T> kind) {

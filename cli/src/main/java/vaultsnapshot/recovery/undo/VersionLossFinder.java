@@ -168,7 +168,7 @@ final class VersionLossFinder {
   }
 
   private boolean willBeReverted(Limits limits, ItemRef item) {
-    return limits.differ() && selection.wants(item) && !conflictingIds.contains(item.id());
+    return limits.differ() && selection.selects(item) && !conflictingIds.contains(item.id());
   }
 
   /**
@@ -229,9 +229,9 @@ final class VersionLossFinder {
   private Map<Long, Instant> findDeletionsToCancel(
       ItemRef item, KvMetadata secret, Limits limitsOfSecret, Limits engine) {
     Optional<Duration> oldLifetime =
-        KvVersionLimits.lifetime(limitsOfSecret.beforeIncident(), engine.beforeIncident());
+        KvVersionLimits.versionLifetime(limitsOfSecret.beforeIncident(), engine.beforeIncident());
     Optional<Duration> shorterLifetime =
-        KvVersionLimits.lifetime(limitsOfSecret.afterIncident(), engine.afterIncident())
+        KvVersionLimits.versionLifetime(limitsOfSecret.afterIncident(), engine.afterIncident())
             .filter(lifetime -> oldLifetime.isEmpty() || lifetime.compareTo(oldLifetime.get()) < 0);
     if (shorterLifetime.isEmpty()) {
       return Map.of();
@@ -264,7 +264,7 @@ final class VersionLossFinder {
   private boolean hasValueToRevert(ItemRef item) {
     SecretState old = states.before.secrets().get(item.id());
     SecretState stateAfterIncident = states.after.secrets().get(item.id());
-    return selection.wants(item)
+    return selection.selects(item)
         && old != null
         && stateAfterIncident != null
         && old.valueHash().isPresent()
@@ -280,7 +280,7 @@ final class VersionLossFinder {
     return Optional.ofNullable(states.after.secrets().get(item.id()))
         .filter(writtenState ->
             states.mode.revertsEarlierRun()
-                && selection.wants(item)
+                && selection.selects(item)
                 && !writtenState.writtenAt().isEmpty())
         .map(writtenState -> Instant.parse(writtenState.writtenAt()))
         .filter(time::isBefore)

@@ -56,9 +56,9 @@ public final class IdentityDifferences {
   }
 
   private Difference describeRemoval(WantedWrite.EntityOrGroup write, Identity removedIdentity) {
-    return Difference.of(State.LOSES_VALUE, List.of(removalNote(removedIdentity)))
-        .withRemarks(State.LOSES_VALUE, lostPoliciesNotes(removedIdentity, write))
-        .withMark(Difference.Mark.DELETES)
+    return Difference.of(State.WOULD_DESTROY_VALUE, List.of(removalNote(removedIdentity)))
+        .withRemarks(State.WOULD_DESTROY_VALUE, lostPoliciesNotes(removedIdentity, write))
+        .withMark(Difference.Mark.DELETES_CURRENT)
         .withLiveValuesHashed(removedIdentity.id(), removedIdentity.settings());
   }
 
@@ -86,9 +86,9 @@ public final class IdentityDifferences {
                 .filter(FieldDiff.Sensitive.class::isInstance)
                 .map(FieldDiff::name)
                 .toList());
-    return Difference.ofFields(State.LOSES_VALUE, fields)
+    return Difference.ofFields(State.WOULD_DESTROY_VALUE, fields)
         .withRemarks(
-            State.LOSES_VALUE,
+            State.WOULD_DESTROY_VALUE,
             write.revertsMfaSecrets() ? List.of(SideEffect.REVERTS_MFA_SECRETS.note()) : List.of())
         .withLiveValuesHashed(current.id(), replacedValues);
   }
@@ -138,7 +138,7 @@ public final class IdentityDifferences {
       return false;
     }
     return write.current().isEmpty()
-        || !write.current().get().loginKeys().equals(group.get().loginKeys());
+        || !write.current().get().aliasNameKeys().equals(group.get().aliasNameKeys());
   }
 
   private static List<String> namesNotIn(Collection<String> names, Set<String> others) {

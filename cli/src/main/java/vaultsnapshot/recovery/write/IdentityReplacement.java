@@ -42,7 +42,7 @@ record IdentityReplacement(IdentityStore currentIdentities, IdentityStore identi
       }
     }
 
-    addMembershipDiff(fields, "members", current.storedMemberIds(), original.storedMemberIds());
+    addMembershipDiff(fields, "members", current.allMemberIds(), original.allMemberIds());
     addMembershipDiff(fields, "parent_groups", current.parentIds(), original.parentIds());
     addMembershipDiff(
         fields,

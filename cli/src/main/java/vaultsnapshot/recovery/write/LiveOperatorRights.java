@@ -121,7 +121,7 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
   private static List<FullPath> movedMountPaths(List<WriteStep> steps) {
     List<FullPath> paths = new ArrayList<>();
     for (WriteStep step : steps) {
-      if (step.phase() == Phase.MOVES) {
+      if (step.phase() == Phase.MOUNT_MOVES) {
         PlannedChange move = step.changes().getFirst();
         paths.add(move.path());
         move.notes().forEach(note -> paths.addAll(note.paths()));
@@ -145,7 +145,7 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
     if (capabilities.isEmpty()) {
       return false;
     }
-    boolean writes = phase != Phase.CHECK && !endpoint.writeCapabilities().isEmpty();
+    boolean writes = phase != Phase.CHECK_UNCHANGED && !endpoint.writeCapabilities().isEmpty();
     return !capabilities.contains("read")
         || (writes && Collections.disjoint(capabilities, endpoint.writeCapabilities()));
   }

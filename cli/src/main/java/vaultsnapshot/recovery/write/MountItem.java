@@ -37,7 +37,7 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean belongsTo
    * Lists the items that can be omitted when a mount is recovered. Salts and certificate
    * revocations aren't listed, because they are always recovered.
    */
-  public static List<MountItem> allOf(SnapshotMounts snapshot, NamespacedMount mount)
+  public static List<MountItem> allOmittableIn(SnapshotMounts snapshot, NamespacedMount mount)
       throws IOException {
     StorageKeyParser keyParser = new StorageKeyParser(snapshot.snapshot());
     Optional<KvMount> kvMount = KvMount.of(mount.entry(), snapshot.namespaceContaining(mount));
@@ -60,7 +60,7 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean belongsTo
                 Set.copyOf(item.records().keySet()),
                 item.isSettings()
                     || item.parsedKey().relativeKey().startsWith("config")
-                    || item.parsedKey().type().form() == RecordType.Form.UNKNOWN))
+                    || item.parsedKey().type().form() == RecordType.RecordFormat.UNKNOWN))
         .toList();
   }
 
@@ -79,7 +79,7 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean belongsTo
       Set<MountItem> leftOutSet = Set.copyOf(leftOutItems);
       notes.addAll(
           SideEffect.WITH_ITEMS.noteListIfAny(
-              allOf(snapshot, mount).stream()
+              allOmittableIn(snapshot, mount).stream()
                   .filter(each -> !each.belongsToWholeMount() && !leftOutSet.contains(each))
                   .map(each -> each.item().path().text().substring(mount.pathText().length()))
                   .toList()));
@@ -100,7 +100,7 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean belongsTo
           ItemPart part =
               RecordReader.read(keyParser.parse(key), content.read(), takenAt).getFirst();
           Set<String> storageKeys = new HashSet<>(List.of(key));
-          if (part.type().form() == RecordType.Form.KV_METADATA) {
+          if (part.type().form() == RecordType.RecordFormat.KV_METADATA) {
             storageKeys.addAll(part.versionKeys(salt));
           }
           secrets.add(

@@ -16,13 +16,13 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.Phase;
-import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.pause.LibraryCheckIn;
-import vaultsnapshot.recovery.pause.RestoredMount;
+import vaultsnapshot.recovery.pause.RestoredMountCheck;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
@@ -121,7 +121,7 @@ public final class Repairs {
         Phase.DATA,
         repair.namespace(),
         List.of(change),
-        Probe.ofUnverifiableRequest(() -> run(api.run(), repair)));
+        WriteProbe.ofUnverifiableRequest(() -> run(api.run(), repair)));
   }
 
   private static void run(DataApi cluster, WantedWrite.Repair repair)
@@ -130,9 +130,9 @@ public final class Repairs {
     live.requireUnchanged();
     Optional<String> error =
         switch (repair) {
-          case WantedWrite.RebuildCrl _ -> RestoredMount.rebuildCrls(live.api(), live.path());
+          case WantedWrite.RebuildCrl _ -> RestoredMountCheck.rebuildCrls(live.api(), live.path());
           case WantedWrite.RotatePassword role ->
-              RestoredMount.rotatePassword(live.api(), live.path(), role.roleName());
+              RestoredMountCheck.rotatePassword(live.api(), live.path(), role.roleName());
           case WantedWrite.CheckIn library ->
               LibraryCheckIn.run(live.api(), live.path(), library.libraryName());
         };

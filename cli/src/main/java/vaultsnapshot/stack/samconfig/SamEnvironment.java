@@ -122,7 +122,7 @@ public final class SamEnvironment {
   }
 
   /** Returns whether the environment names a stack, a cluster or a secret. */
-  public boolean namesDeployment() throws InvalidInputException {
+  public boolean namesStackOrCluster() throws InvalidInputException {
     return stackName().isPresent()
         || !cluster().isEmpty()
         || !parameters().getOrDefault(SECRET_ARN_PARAMETER, "").isEmpty();

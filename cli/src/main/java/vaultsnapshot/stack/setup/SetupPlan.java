@@ -26,8 +26,8 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
  * @param addressesOfOtherEnvironments the Vault addresses of a new stack that another SAM
  *     environment also uses, mapped to that environment's name
  * @param hasSubnets whether the function will run in VPC subnets
- * @param hasHeaders whether the secret has HTTP headers for a gateway in front of Vault, or will be
- *     created with the user's headers
+ * @param hasGatewayHeaders whether the secret has HTTP headers for a gateway in front of Vault, or
+ *     will be created with the user's headers
  * @param unverifiedAddress the Vault address whose certificate the existing secret's CAs don't
  *     verify
  */
@@ -35,22 +35,22 @@ public record SetupPlan(
     SetupRequest request,
     SamEnvironment environment,
     DeployTarget target,
-    Set<Part> missingParts,
+    Set<LoginResource> missingParts,
     Optional<String> secretArn,
     Map<String, String> changedParameters,
     List<URI> addresses,
     List<URI> optionalNodeAddresses,
     Map<URI, String> addressesOfOtherEnvironments,
     boolean hasSubnets,
-    boolean hasHeaders,
+    boolean hasGatewayHeaders,
     Optional<URI> unverifiedAddress) {
   /**
    * The resources that the backup function needs to authenticate to Vault: an ACL policy, the
    * AppRole auth method, a role, and the Secrets Manager secret with the role's credentials.
    */
-  public enum Part {
+  public enum LoginResource {
     POLICY,
-    LOGIN_METHOD,
+    AUTH_METHOD,
     ROLE,
     SECRET
   }
@@ -97,14 +97,14 @@ public record SetupPlan(
         List.of(),
         addressesOfOtherEnvironments,
         hasSubnets,
-        hasHeaders,
+        hasGatewayHeaders,
         unverifiedAddress);
   }
 
   /**
    * Returns a copy of this plan that also stores the user's custom HTTP headers in the new secret.
    */
-  public SetupPlan withHeaders() {
+  public SetupPlan withGatewayHeaders() {
     return new SetupPlan(
         request,
         environment,

@@ -66,7 +66,7 @@ public record HealthHistory(String cluster, String maxAgeHours, List<Day> days, 
   }
 
   /** Returns whether the metrics prove that no backup was overdue. */
-  public boolean hasNoGaps() {
+  public boolean hasDataAndNoGaps() {
     return gaps.isEmpty() && days.stream().anyMatch(day -> day.backups() == Result.GOOD);
   }
 

@@ -44,7 +44,8 @@ public record StackSearch(
         environmentsByAccount.keySet().stream().map(AwsAccount::region).toList();
     if (environmentsByAccount.isEmpty()
         || (explicitRegion.isPresent() && !configuredRegions.contains(explicitRegion.get()))) {
-      environmentsByAccount.putIfAbsent(AwsAccount.ofShell(finder.profileChoice()), List.of());
+      environmentsByAccount.putIfAbsent(
+          AwsAccount.fromOptionsOrShell(finder.profileChoice()), List.of());
     }
     // Deduplicate the stacks by ID, because two profiles can lead to the same account.
     Map<String, BackupStack> stacks = new TreeMap<>();

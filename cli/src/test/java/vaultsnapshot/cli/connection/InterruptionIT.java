@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.s3.S3Client;
-import vaultsnapshot.cli.cluster.StageTexts;
+import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
@@ -123,7 +123,7 @@ final class InterruptionIT {
   void interruptedPauseIsReportedInPlainWords() throws IOException {
     vault.answer(FakeVault.SNAPSHOT + "-force", json(204, ""));
     Running running = restore(vault.address());
-    running.awaitOutput(StageTexts.describeStage(RestoreStage.APPLYING));
+    running.awaitOutput(RestoreStageTexts.describeStage(RestoreStage.APPLYING));
     Result result = running.interrupt().await();
     result.assertExitCode(INTERRUPTED);
     assertThat(result.err())

@@ -17,14 +17,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.approval.PathList;
+import vaultsnapshot.cli.approval.PathsFile;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
-import vaultsnapshot.recovery.inspect.diff.Scope;
+import vaultsnapshot.recovery.inspect.diff.DiffScope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
-import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.support.Seed;
 
@@ -111,7 +111,7 @@ final class DiffLinesTest {
 
     new DiffPrinter(
             context,
-            Scope.EVERYTHING,
+            DiffScope.EVERYTHING,
             /* printsJson= */ false,
             /* showsPatch= */ true,
             Optional.empty(),
@@ -121,8 +121,8 @@ final class DiffLinesTest {
                 "a", "b", Instant.EPOCH, Instant.EPOCH, diff, Map.of(), Optional.empty()),
             "a");
 
-    assertThat(PathList.parse(out.toString(StandardCharsets.UTF_8)))
-        .map(WantedPath::path)
+    assertThat(PathsFile.parse(out.toString(StandardCharsets.UTF_8)))
+        .map(RequestedPath::path)
         .isEqualTo(paths);
   }
 }

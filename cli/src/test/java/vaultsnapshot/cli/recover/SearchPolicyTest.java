@@ -20,7 +20,7 @@ import vaultsnapshot.cli.recover.SearchPolicy.Search;
 import vaultsnapshot.cli.recover.SearchPolicy.State;
 import vaultsnapshot.cli.recover.SearchPolicy.Step;
 import vaultsnapshot.cli.recover.SearchPolicy.Transition;
-import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.support.plans.Modes;
 
 /**
@@ -33,37 +33,37 @@ final class SearchPolicyTest {
       delimiter = '|',
       textBlock =
           """
-          terminal        | plan, COMPLETE                                  | REVIEW, success
-          terminal        | plan, PARTIAL                                   | REVIEW, failure
-          terminal        | plan, STOPPED absent=a matching=b               | REVIEW, EXPLAIN_ABSENT a, failure
-          script          | plan, STOPPED absent=a                          | REVIEW, EXPLAIN_ABSENT a, failure
+          terminal        | plan, COMPLETE                                                         | REVIEW, success
+          terminal        | plan, PARTIAL                                                          | REVIEW, failure
+          terminal        | plan, STOPPED absent=a matching=b                                      | REVIEW, EXPLAIN_ABSENT a, failure
+          script          | plan, STOPPED absent=a                                                 | REVIEW, EXPLAIN_ABSENT a, failure
           # Absent paths need one question, however many snapshots they take.
-          script          | plan, COMPLETE absent=ab, yes, plan, COMPLETE absent=b, plan, COMPLETE | REVIEW, ASK ABSENT ab 5, SEARCH ABSENT ab 5, REVIEW, SEARCH ABSENT b 5, REVIEW, success
-          script          | plan, COMPLETE absent=ab, yes, plan, COMPLETE absent=b oldest | REVIEW, ASK ABSENT ab 5, SEARCH ABSENT ab 5, REVIEW, EXPLAIN_ABSENT b, failure
-          terminal        | plan, COMPLETE absent=a, no                     | REVIEW, ASK ABSENT a 5, EXPLAIN_ABSENT a, failure
-          terminal yes    | plan, COMPLETE absent=a, yes, exhausted         | REVIEW, ASK ABSENT a 5, SEARCH ABSENT a 5, EXPLAIN_ABSENT a, failure
-          terminal        | plan, COMPLETE absent=a oldest                  | REVIEW, EXPLAIN_ABSENT a, failure
-          terminal dryRun | plan, COMPLETE absent=a                         | REVIEW, EXPLAIN_ABSENT a, NO_SEARCH_IN_DRY_RUN, failure
-          script json     | plan, COMPLETE absent=a                         | REVIEW, EXPLAIN_ABSENT a, failure
-          script          | plan, PARTIAL absent=a, yes, plan, COMPLETE     | REVIEW, ASK ABSENT a 5, SEARCH ABSENT a 5, REVIEW, failure
+          script          | plan, COMPLETE absent=ab, yes, plan, COMPLETE absent=b, plan, COMPLETE | REVIEW, ASK PATHS_ABSENT ab 5, SEARCH PATHS_ABSENT ab 5, REVIEW, SEARCH PATHS_ABSENT b 5, REVIEW, success
+          script          | plan, COMPLETE absent=ab, yes, plan, COMPLETE absent=b oldest          | REVIEW, ASK PATHS_ABSENT ab 5, SEARCH PATHS_ABSENT ab 5, REVIEW, EXPLAIN_ABSENT b, failure
+          terminal        | plan, COMPLETE absent=a, no                                            | REVIEW, ASK PATHS_ABSENT a 5, EXPLAIN_ABSENT a, failure
+          terminal yes    | plan, COMPLETE absent=a, yes, exhausted                                | REVIEW, ASK PATHS_ABSENT a 5, SEARCH PATHS_ABSENT a 5, EXPLAIN_ABSENT a, failure
+          terminal        | plan, COMPLETE absent=a oldest                                         | REVIEW, EXPLAIN_ABSENT a, failure
+          terminal dryRun | plan, COMPLETE absent=a                                                | REVIEW, EXPLAIN_ABSENT a, NO_SEARCH_IN_DRY_RUN, failure
+          script json     | plan, COMPLETE absent=a                                                | REVIEW, EXPLAIN_ABSENT a, failure
+          script          | plan, PARTIAL absent=a, yes, plan, COMPLETE                            | REVIEW, ASK PATHS_ABSENT a 5, SEARCH PATHS_ABSENT a 5, REVIEW, failure
           # A search for other damage never changes the exit code by finding nothing.
-          terminal        | plan empty=a, no                                | ASK EMPTY_PLAN a 5, RESULT_OF_EMPTY_PLAN, success
-          terminal        | plan empty=a, yes, exhausted                    | ASK EMPTY_PLAN a 5, SEARCH EMPTY_PLAN a 5, RESULT_OF_EMPTY_PLAN, success
-          terminal        | plan empty=a, yes, plan, STOPPED                | ASK EMPTY_PLAN a 5, SEARCH EMPTY_PLAN a 5, REVIEW, EXPLAIN_ABSENT, failure
-          terminal        | plan empty=a oldest, NOTHING_TO_DO oldest       | REVIEW, DAMAGE_MAY_BE_OLDER, success
-          script          | plan empty=a, NOTHING_TO_DO                     | REVIEW, DAMAGE_MAY_BE_OLDER, success
-          script saved    | plan empty=a, NOTHING_TO_DO                     | REVIEW, success
-          terminal        | plan, COMPLETE matching=a overwritten=b, no     | REVIEW, ASK MATCHING ab 5, success
-          script          | plan, COMPLETE matching=a overwritten=b         | REVIEW, NOTHING_AT_PATHS a, success
-          terminal        | plan, COMPLETE absent=a matching=b, no, yes, exhausted | REVIEW, ASK ABSENT a 5, EXPLAIN_ABSENT a, ASK MATCHING b 5, SEARCH MATCHING b 5, failure
+          terminal        | plan empty=a, no                                                       | ASK EMPTY_PLAN a 5, RESULT_OF_EMPTY_PLAN, success
+          terminal        | plan empty=a, yes, exhausted                                           | ASK EMPTY_PLAN a 5, SEARCH EMPTY_PLAN a 5, RESULT_OF_EMPTY_PLAN, success
+          terminal        | plan empty=a, yes, plan, STOPPED                                       | ASK EMPTY_PLAN a 5, SEARCH EMPTY_PLAN a 5, REVIEW, EXPLAIN_ABSENT, failure
+          terminal        | plan empty=a oldest, NOTHING_TO_DO oldest                              | REVIEW, INCIDENT_MAY_BE_OLDER, success
+          script          | plan empty=a, NOTHING_TO_DO                                            | REVIEW, INCIDENT_MAY_BE_OLDER, success
+          script saved    | plan empty=a, NOTHING_TO_DO                                            | REVIEW, success
+          terminal        | plan, COMPLETE matching=a overwritten=b, no                            | REVIEW, ASK PATHS_UNCHANGED ab 5, success
+          script          | plan, COMPLETE matching=a overwritten=b                                | REVIEW, NOTHING_AT_PATHS a, success
+          terminal        | plan, COMPLETE absent=a matching=b, no, yes, exhausted                 | REVIEW, ASK PATHS_ABSENT a 5, EXPLAIN_ABSENT a, ASK PATHS_UNCHANGED b 5, SEARCH PATHS_UNCHANGED b 5, failure
           # A path that matched a newer snapshot isn't lost if an older one lacks it.
-          terminal        | plan empty=ab, yes, plan, COMPLETE absent=b, no | ASK EMPTY_PLAN ab 5, SEARCH EMPTY_PLAN ab 5, REVIEW, ASK MATCHING b 5, success
-          terminal        | plan matching=b, o=ab, plan, COMPLETE absent=b oldest | REVIEW, SEARCH DECLINED ab 5, REVIEW, NOTHING_AT_PATHS b, success
-          terminal        | plan, o=a, exhausted, plan, COMPLETE            | REVIEW, SEARCH DECLINED a 5, REPEAT, REVIEW, success
-          terminal        | plan, FOLDERS_REFILLED                          | REVIEW, RUN_AGAIN_FOR_DELETIONS, success
-          terminal        | plan, FOLDERS_REFILLED oldest                   | REVIEW, success
-          terminal        | plan, FOLDERS_REFILLED matching=a, no           | REVIEW, ASK MATCHING a 5, success
-          script          | plan, FOLDERS_REFILLED oldest                   | REVIEW, CHOOSE_SNAPSHOT_FOR_DELETIONS, success
+          terminal        | plan empty=ab, yes, plan, COMPLETE absent=b, no                        | ASK EMPTY_PLAN ab 5, SEARCH EMPTY_PLAN ab 5, REVIEW, ASK PATHS_UNCHANGED b 5, success
+          terminal        | plan matching=b, o=ab, plan, COMPLETE absent=b oldest                  | REVIEW, SEARCH OLDER_REQUESTED ab 5, REVIEW, NOTHING_AT_PATHS b, success
+          terminal        | plan, o=a, exhausted, plan, COMPLETE                                   | REVIEW, SEARCH OLDER_REQUESTED a 5, REPLAN_SKIPPED, REVIEW, success
+          terminal        | plan, PREFIXES_REFILLED                                                | REVIEW, RUN_AGAIN_FOR_DELETIONS, success
+          terminal        | plan, PREFIXES_REFILLED oldest                                         | REVIEW, success
+          terminal        | plan, PREFIXES_REFILLED matching=a, no                                 | REVIEW, ASK PATHS_UNCHANGED a 5, success
+          script          | plan, PREFIXES_REFILLED oldest                                         | REVIEW, CHOOSE_SNAPSHOT_FOR_DELETIONS, success
           """)
   void eventsLeadToSteps(String mode, String events, String expected) {
     List<String> steps = new ArrayList<>();
@@ -82,7 +82,7 @@ final class SearchPolicyTest {
   private static String describe(Step step, State state) {
     return switch (step) {
       case FINISH -> state.isComplete() ? "success" : "failure";
-      case REVIEW, REPEAT -> step.name();
+      case REVIEW, REPLAN_SKIPPED -> step.name();
       case ASK, SEARCH -> {
         Search search = state.pendingSearches().getFirst();
         yield "%s %s %s %d"
@@ -111,14 +111,14 @@ final class SearchPolicyTest {
   }
 
   /** Each letter after {@code name=} is a path. */
-  private static List<WantedPath> paths(String event, String name) {
+  private static List<RequestedPath> paths(String event, String name) {
     Matcher value = Pattern.compile("\\b" + name + "=(\\w+)").matcher(event);
     return value.find()
-        ? value.group(1).chars().mapToObj(Character::toString).map(WantedPath::of).toList()
+        ? value.group(1).chars().mapToObj(Character::toString).map(RequestedPath::of).toList()
         : List.of();
   }
 
-  private static String letters(List<WantedPath> paths) {
-    return paths.stream().map(WantedPath::path).collect(Collectors.joining());
+  private static String letters(List<RequestedPath> paths) {
+    return paths.stream().map(RequestedPath::path).collect(Collectors.joining());
   }
 }

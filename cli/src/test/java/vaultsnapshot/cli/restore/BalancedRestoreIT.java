@@ -52,7 +52,9 @@ final class BalancedRestoreIT {
       production.fill(3);
       VaultSession session =
           new VaultSession(
-              vault, vault.findActiveNode(), VaultToken.given(new Secret(production.adminToken())));
+              vault,
+              vault.findActiveNode(),
+              VaultToken.fromUser(new Secret(production.adminToken())));
       byte[] snapshot = Files.readAllBytes(production.admin().snapshot(folder.resolve("a.snap")));
       production.admin().post("apps/later", Json.of("a", "b"));
       NetworkSpeed network = NetworkSpeed.measure(session, snapshot.length, InstantSource.system());

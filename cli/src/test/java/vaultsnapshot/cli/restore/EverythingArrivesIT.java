@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
@@ -174,13 +174,13 @@ final class EverythingArrivesIT {
 
     assertThat(
             plan.codes("sys/policies/acl/restricted")
-                .contains(IntendedOmission.UNSUPPORTED_RESTRICTION))
+                .contains(OmissionReason.UNSUPPORTED_RESTRICTION))
         .as(done.out())
         .isEqualTo(from != to);
     Stream<String> skipped = Stream.of(Category.values()).map(plan::skipped).flatMap(List::stream);
     Stream<String> incomplete =
         plan.changes().keySet().stream()
-            .filter(path -> plan.codes(path).stream().anyMatch(IntendedOmission.class::isInstance));
+            .filter(path -> plan.codes(path).stream().anyMatch(OmissionReason.class::isInstance));
     assertNamed(
         recovery.differences(),
         Stream.concat(skipped, incomplete).toList().toString(),
@@ -202,7 +202,7 @@ final class EverythingArrivesIT {
     assertThat(Json.texts(ca.issuer(), "manual_chain")).hasSize(2);
     if (losesLimitOfCa(from, to)) {
       assertThat(JsonPlan.parse(ca.result().out()).notes("pki/issuer/special"))
-          .contains(IntendedOmission.UNSUPPORTED_RESTRICTION.note("leaf_not_after_behavior"));
+          .contains(OmissionReason.UNSUPPORTED_RESTRICTION.note("leaf_not_after_behavior"));
     } else {
       assertThat(Json.text(ca.issuer(), "leaf_not_after_behavior"))
           .hasValue(from == VAULT ? "always_enforce_err" : "truncate");

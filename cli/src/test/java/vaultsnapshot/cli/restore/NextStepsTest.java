@@ -40,8 +40,8 @@ final class NextStepsTest {
         new LeaseChanges(List.of(), List.of(), Collections.nCopies(count, token), List.of());
     RevocationTexts texts =
         new RevocationTexts(
-            Comparisons.of(ClusterComparison.SourceRelation.TARGET, "awskms", false).target(),
-            CommandRenderer.plain());
+            Comparisons.of(ClusterComparison.SourceRelation.SAME_CLUSTER, "awskms", false).target(),
+            CommandRenderer.withoutInheritedSettings());
 
     String steps =
         NextSteps.formatSteps(
@@ -54,7 +54,7 @@ final class NextStepsTest {
 
   @Test
   void clientsGetCredentialsBeforeTheyRestart() {
-    String lockout = ClientTexts.lockoutStep("vault", CommandRenderer.plain());
+    String lockout = ClientTexts.lockoutStep("vault", CommandRenderer.withoutInheritedSettings());
 
     assertThat(
             NextSteps.formatSteps(

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.cli.cluster.StageTexts;
+import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.core.config.Environment;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.errors.InputProblems;
@@ -83,7 +83,7 @@ final class RateLimitIT {
           new VaultSession(
               client,
               client.findActiveNode(List.of(URI.create(CLUSTER.vaultAddress()))),
-              VaultToken.given(new Secret(CLUSTER.keys().rootToken())));
+              VaultToken.fromUser(new Secret(CLUSTER.keys().rootToken())));
 
       for (int i = 0; i < 2; i++) {
         assertThat(MountCheck.checkAll(session, false))
@@ -106,7 +106,7 @@ final class RateLimitIT {
 
     result.assertExitCode(0);
     assertThat(result.err()).containsOnlyOnce("A Vault rate limit quota is slowing");
-    assertThat(result.err().contains(StageTexts.NO_DEADLOCK_GUARD_WARNING))
+    assertThat(result.err().contains(RestoreStageTexts.NO_DEADLOCK_GUARD_WARNING))
         .isEqualTo(Product.chosen() == Product.VAULT);
     deleteQuota();
     assertThat(admin.statusOf(uploads)).hasValue(404);

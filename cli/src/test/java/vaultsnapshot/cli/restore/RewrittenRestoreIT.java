@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.cli.cluster.StageTexts;
+import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.restore.send.RestoreStage;
@@ -198,8 +198,8 @@ final class RewrittenRestoreIT {
       for (String step :
           List.of(
               "Backed up",
-              StageTexts.describeStage(RestoreStage.SENDING),
-              StageTexts.describeStage(RestoreStage.APPLYING))) {
+              RestoreStageTexts.describeStage(RestoreStage.SENDING),
+              RestoreStageTexts.describeStage(RestoreStage.APPLYING))) {
         CommandLineProcess.Running command =
             cli(target, Map.of())
                 .start(
@@ -221,7 +221,8 @@ final class RewrittenRestoreIT {
                 node.unseal(target.keys());
               }
               // A node that has accepted the snapshot can serve its old data for a moment longer.
-              boolean accepted = step.equals(StageTexts.describeStage(RestoreStage.APPLYING));
+              boolean accepted =
+                  step.equals(RestoreStageTexts.describeStage(RestoreStage.APPLYING));
               return node.isUnsealed()
                   && (hasNewData(admin) ? !hasOldData(admin) : !accepted && hasOldData(admin));
             });

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.pause.RunRecord;
+import vaultsnapshot.cli.pause.RunRecorder;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.PlanReport.Operation;
 import vaultsnapshot.cli.revert.RevertRecorder.Writes;
@@ -120,7 +120,8 @@ final class RevertRecorderTest {
     recorder.begin(false);
     assertThat(files()).isEmpty();
 
-    assertThat(recorder.beginPause(Path.of("pause.snap"), "Restore it as a last resort.")).isTrue();
+    assertThat(recorder.beginWithPauseBackup(Path.of("pause.snap"), "Restore it as a last resort."))
+        .isTrue();
     recorder.end(written(USER, false));
 
     assertThat(files()).containsExactlyInAnyOrder("paths", "planned.json", "revert.txt");
@@ -144,8 +145,8 @@ final class RevertRecorderTest {
             InstantSource.system());
     PlanReport report =
         SamplePlans.report(Operation.RECOVER, SamplePlans.plan(SamplePlans.rotated(path)))
-            .withBackupDecision(Optional.of(PlanReport.BackupDecision.TAKEN));
-    RunRecord runRecord = new RunRecord(context, Operation.RECOVER, false);
+            .withBackupDecision(Optional.of(PlanReport.BackupDecision.WILL_BE_TAKEN));
+    RunRecorder runRecord = new RunRecorder(context, Operation.RECOVER, false);
     return new RevertRecorder(
         context, new RunFiles(context, this::download), report, Optional.empty(), runRecord, true);
   }

@@ -14,7 +14,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.plan.text.Times;
+import vaultsnapshot.cli.plan.text.PlanTimes;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.support.Seed;
 
@@ -34,7 +34,7 @@ final class TimeConverterTest {
               .atOffset(ZoneOffset.ofTotalSeconds(900 * random.nextInt(-48, 57)));
       for (String text :
           List.of(
-              Times.formatWithAge(time, time),
+              PlanTimes.formatWithAge(time, time),
               time.toString(),
               local.toInstant().toString(),
               local.toString(),

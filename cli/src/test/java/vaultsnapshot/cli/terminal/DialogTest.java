@@ -11,9 +11,9 @@ final class DialogTest {
     outputState.markKeyChecked("");
     outputState.markKeyChecked("arn:own");
 
-    assertThat(outputState.textKindForKey("KMS key arn:own")).isEqualTo(TextKind.EXPLANATION);
-    assertThat(outputState.textKindForKey("KMS key arn:forged/arn:own"))
-        .isEqualTo(TextKind.CONSEQUENCE);
+    assertThat(outputState.textKindForSealKey("KMS key arn:own")).isEqualTo(TextKind.EXPLANATION);
+    assertThat(outputState.textKindForSealKey("KMS key arn:forged/arn:own"))
+        .isEqualTo(TextKind.ESSENTIAL);
   }
 
   @Test

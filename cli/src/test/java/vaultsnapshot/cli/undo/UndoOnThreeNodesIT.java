@@ -9,7 +9,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.cluster.StageTexts;
+import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.PlanNotice;
@@ -129,7 +129,8 @@ final class UndoOnThreeNodesIT {
 
   @Test
   void onePauseLosesNoWrite() {
-    assertThat(result.err()).containsOnlyOnce(StageTexts.describeStage(RestoreStage.PAUSING));
+    assertThat(result.err())
+        .containsOnlyOnce(RestoreStageTexts.describeStage(RestoreStage.PAUSING));
     client.assertNothingIsLost(vault.admin());
   }
 

@@ -3,12 +3,12 @@ package vaultsnapshot.recovery.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static vaultsnapshot.recovery.apply.Phase.DATA;
+import static vaultsnapshot.recovery.apply.Phase.ENABLE_LOGINS;
 import static vaultsnapshot.recovery.apply.Phase.IDENTITIES;
-import static vaultsnapshot.recovery.apply.Phase.LOGINS;
-import static vaultsnapshot.recovery.apply.Phase.MEMBERS;
-import static vaultsnapshot.recovery.apply.Phase.MOVES;
+import static vaultsnapshot.recovery.apply.Phase.MEMBERSHIPS;
+import static vaultsnapshot.recovery.apply.Phase.MOUNT_MOVES;
 import static vaultsnapshot.recovery.apply.Phase.POLICIES;
-import static vaultsnapshot.recovery.apply.Phase.REVOKE;
+import static vaultsnapshot.recovery.apply.Phase.REVOKE_ACCESS;
 import static vaultsnapshot.recovery.apply.Phase.ROLES;
 import static vaultsnapshot.recovery.apply.Phase.ROLE_POLICIES;
 import static vaultsnapshot.recovery.apply.Phase.SYSTEM;
@@ -85,10 +85,10 @@ final class PlanRunnerTest {
         phase, path.startsWith("team/") ? "team" : "", change(path), item(path, fault));
   }
 
-  private Probe item(String path, Fault fault) {
+  private WriteProbe item(String path, Fault fault) {
     AtomicBoolean isSent = new AtomicBoolean();
-    Probe.ItemState pending =
-        new Probe.Pending(() -> {
+    WriteProbe.ItemState pending =
+        new WriteProbe.Pending(() -> {
           sent.add(path);
           isSent.set(true);
           switch (fault) {
@@ -103,9 +103,9 @@ final class PlanRunnerTest {
             ? pending
             : switch (fault) {
               case REJECTED, IGNORED -> pending;
-              case HALF_DONE -> Probe.CHANGED;
+              case HALF_DONE -> WriteProbe.CHANGED;
               case UNREADABLE -> throw new VaultException("403");
-              case NONE, LOST_RESPONSE, FOLLOW_UP, CTRL_C -> Probe.DONE;
+              case NONE, LOST_RESPONSE, FOLLOW_UP, CTRL_C -> WriteProbe.DONE;
             };
   }
 
@@ -140,16 +140,16 @@ final class PlanRunnerTest {
   void accessIsTakenFirstAndGrantedLast() throws Exception {
     List<Phase> order =
         List.of(
-            REVOKE,
+            REVOKE_ACCESS,
             ROLE_POLICIES,
             DATA,
-            MOVES,
+            MOUNT_MOVES,
             SYSTEM,
             POLICIES,
             IDENTITIES,
-            MEMBERS,
+            MEMBERSHIPS,
             ROLES,
-            LOGINS);
+            ENABLE_LOGINS);
 
     run(
         order.reversed().stream()
@@ -166,7 +166,7 @@ final class PlanRunnerTest {
             .withLiveValuesHashed("state")
             .toPlannedChange(new FullPath("group"), Optional.empty(), false);
     changes.put("group", group);
-    WriteStep[] steps = {step(REVOKE, "group"), step(MEMBERS, "group")};
+    WriteStep[] steps = {step(REVOKE_ACCESS, "group"), step(MEMBERSHIPS, "group")};
 
     assertThat(plan(steps).plan()).isEqualTo(new Plan(List.of(group), List.of(), List.of(), 0));
     assertThat(lines(run(steps))).containsExactly("group written");
@@ -192,12 +192,12 @@ final class PlanRunnerTest {
   void failedAccessWriteBlocksOnlyLaterAccessInItsNamespace() throws Exception {
     RunResult result =
         run(
-            step(REVOKE, "bob", Fault.REJECTED),
-            step(REVOKE, "group"),
+            step(REVOKE_ACCESS, "bob", Fault.REJECTED),
+            step(REVOKE_ACCESS, "group"),
             step(DATA, "kv/a"),
-            step(MOVES, "kv/"),
+            step(MOUNT_MOVES, "kv/"),
             step(SYSTEM, "quota"),
-            step(MEMBERS, "group"),
+            step(MEMBERSHIPS, "group"),
             step(POLICIES, "team/policy"));
 
     assertThat(sent).containsExactly("bob", "group", "kv/a", "kv/", "quota", "team/policy");
@@ -221,7 +221,7 @@ final class PlanRunnerTest {
                     step(DATA, "db/role", Fault.REJECTED),
                     step(POLICIES, "policy"))))
         .contains("policy written");
-    assertThat(lines(run(step(MOVES, "kv/", Fault.REJECTED), step(POLICIES, "policy"))))
+    assertThat(lines(run(step(MOUNT_MOVES, "kv/", Fault.REJECTED), step(POLICIES, "policy"))))
         .contains("policy BLOCKED UNTOUCHED");
   }
 
@@ -230,9 +230,9 @@ final class PlanRunnerTest {
     RunResult result =
         run(
             WriteStep.ofCheck("", change("bob"), item("bob", Fault.NONE)),
-            step(REVOKE, "bob"),
+            step(REVOKE_ACCESS, "bob"),
             step(DATA, "kv/a"),
-            WriteStep.ofCheck("", change("role"), () -> Probe.CHANGED),
+            WriteStep.ofCheck("", change("role"), () -> WriteProbe.CHANGED),
             step(ROLES, "role"));
 
     assertThat(sent).containsExactly("kv/a");
@@ -245,10 +245,10 @@ final class PlanRunnerTest {
 
     run(
         own,
-        step(REVOKE, "early").withAccessGain(ADMIN_HOLDERS),
+        step(REVOKE_ACCESS, "early").withAccessGain(ADMIN_HOLDERS),
         step(POLICIES, "web").withLockoutRiskIf(false, ADMIN_HOLDERS),
         step(ROLES, "team/role").withAccessGain(ADMIN_HOLDERS),
-        step(LOGINS, "ann").withAccessGain(AccessGain.ofAttached(Set.of("web"))));
+        step(ENABLE_LOGINS, "ann").withAccessGain(AccessGain.ofAttached(Set.of("web"))));
 
     assertThat(sent).containsExactly("early", "web", "team/role", "ann", "admin");
     assertThat(plan(own).plan().notices())
@@ -258,10 +258,10 @@ final class PlanRunnerTest {
   @Test
   void ownAccessStillPrecedesTheGrantsThatDependOnIt() throws Exception {
     run(
-        step(REVOKE, "membership").withLockoutRiskIf(true, ADMIN_RIGHTS),
+        step(REVOKE_ACCESS, "membership").withLockoutRiskIf(true, ADMIN_RIGHTS),
         step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS).withLockoutRiskIf(true, ADMIN_HOLDERS),
         step(IDENTITIES, "entity"),
-        step(MEMBERS, "group"),
+        step(MEMBERSHIPS, "group"),
         step(ROLES, "role").withAccessGain(AccessGain.ANY_POLICY));
 
     assertThat(sent).containsExactly("entity", "membership", "group", "admin", "role");
@@ -272,12 +272,12 @@ final class PlanRunnerTest {
     AccessGain opsRights = AccessGain.NONE.withWidened(Set.of("ops"));
     run(
         step(POLICIES, "ops").withAccessGain(opsRights),
-        step(Phase.OWN_GROUPS, "admins")
+        step(Phase.OPERATOR_POLICIES, "admins")
             .withAccessGain(ADMIN_HOLDERS)
             .withLockoutRiskIf(true, opsRights),
         step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS),
         step(IDENTITIES, "others"),
-        step(REVOKE, "intruder"));
+        step(REVOKE_ACCESS, "intruder"));
 
     assertThat(sent).containsExactly("intruder", "admin", "admins", "ops", "others");
   }
@@ -288,9 +288,9 @@ final class PlanRunnerTest {
         step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS).withLockoutRiskIf(true, ADMIN_HOLDERS),
         step(POLICIES, "web"),
         step(DATA, "pki/role").markedAsDenied(),
-        step(MOVES, "kv/").markedAsDenied(),
+        step(MOUNT_MOVES, "kv/").markedAsDenied(),
         step(ROLE_POLICIES, "role").markedAsDenied(),
-        step(REVOKE, "intruder").markedAsDenied());
+        step(REVOKE_ACCESS, "intruder").markedAsDenied());
 
     assertThat(sent).containsExactly("intruder", "role", "kv/", "admin", "pki/role", "web");
   }
@@ -300,7 +300,7 @@ final class PlanRunnerTest {
     run(
         step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS).withLockoutRiskIf(true, ADMIN_HOLDERS),
         step(DATA, "kv/a").markedAsDenied(),
-        step(LOGINS, "ann"));
+        step(ENABLE_LOGINS, "ann"));
 
     assertThat(sent).containsExactly("ann", "admin", "kv/a");
   }
@@ -314,7 +314,7 @@ final class PlanRunnerTest {
             Map.of("ann", Set.of(), "team", Set.of(), "admins", Set.of("admin")),
             Map.of("ann", Set.of("team"), "team", Set.of("admins")));
     WriteStep removal =
-        step(REVOKE, "team")
+        step(REVOKE_ACCESS, "team")
             .withLockoutRiskIf(true, ADMIN_RIGHTS)
             .withOperatorChanges(
                 List.of(
@@ -330,10 +330,10 @@ final class PlanRunnerTest {
   @Test
   void grantInTheSamePhaseDoesNotHoldOwnAccessBack() throws Exception {
     run(
-        step(REVOKE, "membership")
+        step(REVOKE_ACCESS, "membership")
             .withAccessGain(ADMIN_RIGHTS)
             .withLockoutRiskIf(true, ADMIN_RIGHTS),
-        step(LOGINS, "ann"));
+        step(ENABLE_LOGINS, "ann"));
 
     assertThat(sent).containsExactly("ann", "membership");
   }
@@ -341,8 +341,9 @@ final class PlanRunnerTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void writeThatShowsAMomentLaterIsWritten(boolean losesResponse) throws Exception {
-    Probe.ItemState stale = item("policy", losesResponse ? Fault.LOST_RESPONSE : Fault.NONE).read();
-    Probe standby = () -> now.isAfter(Instant.EPOCH.plusSeconds(1)) ? Probe.DONE : stale;
+    WriteProbe.ItemState stale =
+        item("policy", losesResponse ? Fault.LOST_RESPONSE : Fault.NONE).read();
+    WriteProbe standby = () -> now.isAfter(Instant.EPOCH.plusSeconds(1)) ? WriteProbe.DONE : stale;
 
     assertThat(lines(run(WriteStep.of(POLICIES, "", change("policy"), standby))))
         .containsExactly("policy written");
@@ -411,7 +412,7 @@ final class PlanRunnerTest {
                 run(
                     creation.apply("ann", Fault.NONE),
                     creation.apply("bob", Fault.REJECTED),
-                    step(LOGINS, "ann"))))
+                    step(ENABLE_LOGINS, "ann"))))
         .containsExactly("ann BLOCKED PARTLY_WRITTEN DELETE_AND_RETRY", "bob ERROR UNTOUCHED");
   }
 
@@ -420,12 +421,12 @@ final class PlanRunnerTest {
     RunResult result =
         run(
             WriteStep.of(
-                DATA, "", change("kv/a"), Probe.ofUnverifiableRequest(() -> sent.add("a"))),
+                DATA, "", change("kv/a"), WriteProbe.ofUnverifiableRequest(() -> sent.add("a"))),
             WriteStep.of(
                 DATA,
                 "",
                 change("kv/b"),
-                Probe.ofUnverifiableRequest(() -> {
+                WriteProbe.ofUnverifiableRequest(() -> {
                   throw VaultException.retryable("503");
                 })));
 
@@ -487,8 +488,8 @@ final class PlanRunnerTest {
         step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS),
         step(SYSTEM, "quota").markedAsDenied(),
         step(DATA, "pki/role").markedAsDenied(),
-        step(Phase.CHECK, "check").markedAsDenied(),
-        step(REVOKE, "intruder"));
+        step(Phase.CHECK_UNCHANGED, "check").markedAsDenied(),
+        step(REVOKE_ACCESS, "intruder"));
 
     assertThat(sent).containsExactly("intruder", "check", "pki/role", "quota", "admin", "role");
   }
@@ -496,7 +497,7 @@ final class PlanRunnerTest {
   @Test
   void evenADeniedPolicyPrecedesTheOwnGroupThatGainsIt() throws Exception {
     run(
-        step(Phase.OWN_GROUPS, "admins").withAccessGain(ADMIN_HOLDERS),
+        step(Phase.OPERATOR_POLICIES, "admins").withAccessGain(ADMIN_HOLDERS),
         step(POLICIES, "admin").withAccessGain(ADMIN_RIGHTS).markedAsDenied());
 
     assertThat(sent).containsExactly("admin", "admins");
@@ -521,7 +522,7 @@ final class PlanRunnerTest {
   void planThatWouldLockTheOperatorOutHalfwayIsBlocked() throws Exception {
     WritePlan plan =
         plan(
-            step(REVOKE, "ann")
+            step(REVOKE_ACCESS, "ann")
                 .withLockoutRiskIf(true, ADMIN_RIGHTS)
                 .withOperatorChanges(
                     List.of(
@@ -538,7 +539,7 @@ final class PlanRunnerTest {
     WritePlan plan =
         plan(
             step(DATA, "kv/a"),
-            step(Phase.OWN_GROUPS, "ann")
+            step(Phase.OPERATOR_POLICIES, "ann")
                 .withOperatorChanges(
                     List.of(
                         new OperatorAccessChange(
@@ -546,6 +547,6 @@ final class PlanRunnerTest {
 
     assertThat(plan.orderedFor(new Ann(Set.of())).steps())
         .extracting(WriteStep::phase)
-        .containsExactly(Phase.OWN_GROUPS, Phase.DEFERRED_DATA);
+        .containsExactly(Phase.OPERATOR_POLICIES, Phase.DEFERRED_DATA);
   }
 }

@@ -16,8 +16,8 @@ import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PauseWriter;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.tasks.Receiver;
@@ -71,7 +71,7 @@ final class StepWriterTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void writeOfSomeoneElseIsNotTheRunsToRevert(boolean isAsWanted) throws Exception {
-    Probe probe = () -> isAsWanted ? Probe.DONE : Probe.CHANGED;
+    WriteProbe probe = () -> isAsWanted ? WriteProbe.DONE : WriteProbe.CHANGED;
 
     PlanRunner runner = run(writer -> assertThat(writer.tryWrite(probe)).isEqualTo(isAsWanted));
 
@@ -116,7 +116,7 @@ final class StepWriterTest {
     PlanRunner runner =
         run(writer -> {
           writer.tryWrite(item("ACCEPTED", "wanted"));
-          writer.reportOmissions(PATH, List.of(IntendedOmission.MFA_SECRETS.note()));
+          writer.reportOmissions(PATH, List.of(OmissionReason.MFA_SECRETS.note()));
         });
 
     assertThat(reasons(runner)).isEqualTo("MFA_SECRETS");
@@ -133,20 +133,20 @@ final class StepWriterTest {
     run(writer -> assertThat(writer.failRestIfBlockedBy(OTHER)).isFalse());
   }
 
-  private Probe item(String responses, String afterwards) {
+  private WriteProbe item(String responses, String afterwards) {
     AtomicBoolean isSent = new AtomicBoolean();
-    Probe.ItemState old =
-        new Probe.Pending(() -> {
+    WriteProbe.ItemState old =
+        new WriteProbe.Pending(() -> {
           isSent.set(true);
           for (String response : responses.split(" ", -1)) {
             SampleResponse.valueOf(response).receive();
           }
         });
-    Probe.ItemState after =
+    WriteProbe.ItemState after =
         switch (afterwards) {
-          case "wanted" -> Probe.DONE;
+          case "wanted" -> WriteProbe.DONE;
           case "old" -> old;
-          default -> Probe.CHANGED;
+          default -> WriteProbe.CHANGED;
         };
     Instant visible = now.plusSeconds(afterwards.endsWith("at once") ? 0 : 1);
     return () -> isSent.get() && !now.isBefore(visible) ? after : old;

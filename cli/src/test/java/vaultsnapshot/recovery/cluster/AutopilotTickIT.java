@@ -37,7 +37,7 @@ final class AutopilotTickIT {
           cluster.admin().post("auth/token/create", Json.of("policies", List.of("tick"))).auth();
       Secret token = new Secret(auth.get("client_token").getAsString());
       VaultSession session =
-          new VaultSession(client, client.findActiveNode(), VaultToken.given(token));
+          new VaultSession(client, client.findActiveNode(), VaultToken.fromUser(token));
       AutopilotTick tick = new AutopilotTick(session, PollingClock.REAL_TIME);
 
       // A stall of the machine spoils one observation.
@@ -58,7 +58,7 @@ final class AutopilotTickIT {
           new VaultSession(
               client,
               client.findActiveNode(),
-              VaultToken.given(new Secret(cluster.keys().rootToken())));
+              VaultToken.fromUser(new Secret(cluster.keys().rootToken())));
       cluster
           .admin()
           .post(

@@ -75,7 +75,7 @@ final class TargetClusterTest {
     return new VaultSession(
         client,
         new ActiveNode(node.address(), "id", "2.0.1", 0, "awskms", 1, 1),
-        VaultToken.given(new Secret(FakeVault.TOKEN)));
+        VaultToken.fromUser(new Secret(FakeVault.TOKEN)));
   }
 
   private static VaultClient connect(URI address) {

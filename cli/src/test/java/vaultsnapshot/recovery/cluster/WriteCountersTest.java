@@ -34,7 +34,7 @@ final class WriteCountersTest {
   @Test
   void missingPermissionsAreToldApart() throws Exception {
     cluster.onWrite(ClientPause.MARKER_PATH, _ -> Optional.empty());
-    assertThat(check()).hasValue(UnusableReason.NO_PROBE);
+    assertThat(check()).hasValue(UnusableReason.TEST_WRITE_DENIED);
     cluster.hideMetrics();
     assertThat(check()).hasValue(UnusableReason.UNREADABLE);
   }

@@ -65,8 +65,8 @@ final class ReferenceCheckTest {
     NamespacedMount identity =
         new NamespacedMount("", new Mount("mounts", Json.of("path", "identity/")));
     IdOwner group = new IdOwner(IdOwner.Kind.IDENTITY, GROUP, identity, "group/id/old");
-    ClusterIds cluster =
-        new ClusterIds() {
+    ItemIdLookup cluster =
+        new ItemIdLookup() {
           @Override
           public Optional<Boolean> has(String id, Optional<IdOwner> owner) {
             return Optional.of(id.equals("new"));

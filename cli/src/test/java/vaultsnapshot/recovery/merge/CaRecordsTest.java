@@ -75,6 +75,7 @@ final class CaRecordsTest {
             "key K private_key= public_key=a; key L private_key= public_key=" + publicKey);
     List<StoredItem> keys = List.copyOf(state.items().values());
 
-    assertThat(CaRecords.haveSameMaterial(keys.getFirst(), keys.getLast())).isEqualTo(isSame);
+    assertThat(CaRecords.haveSameCertificateOrKey(keys.getFirst(), keys.getLast()))
+        .isEqualTo(isSame);
   }
 }

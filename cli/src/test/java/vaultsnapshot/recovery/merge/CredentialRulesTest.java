@@ -82,7 +82,7 @@ final class CredentialRulesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"INCIDENT", "RUN"})
+  @CsvSource({"INCIDENT", "EARLIER_RUN"})
   void secretIdThatWasRevokedLaterStaysRevoked(UndoMode mode) throws IOException {
     ThreeStates states =
         new ThreeStates(

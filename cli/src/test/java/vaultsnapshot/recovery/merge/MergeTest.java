@@ -53,7 +53,7 @@ final class MergeTest {
   void partOfAnEngineLiesInsideIt(String path, boolean isPart) {
     FullPath engine = new FullPath("a/");
 
-    assertThat(selection("path:" + path).wantsPartOf(engine)).isEqualTo(isPart);
+    assertThat(selection("path:" + path).selectsPartOf(engine)).isEqualTo(isPart);
     assertThat(selection("exclude:" + path).excludesPartOf(engine)).isEqualTo(isPart);
   }
 

@@ -20,7 +20,7 @@ final class PauseScheduleTest {
   private static final Instant NOW = Instant.parse("2026-12-01T00:00:00Z");
   private static final Duration DELAY = Duration.ofSeconds(7);
 
-  private final Expiries expiries = new Expiries(NOW);
+  private final LeaseExpiries expiries = new LeaseExpiries(NOW);
   private List<Rotation> rotations = List.of();
   private Optional<UnusableReason> problem = Optional.empty();
 

@@ -55,7 +55,7 @@ final class PausedRestoreTest {
   private final Map<RestoreStage, Runnable> actions = new EnumMap<>(RestoreStage.class);
   private final List<Optional<Exception>> reported = new ArrayList<>();
   private final List<IOException> reasons = new ArrayList<>();
-  private final List<Activity> disturbances = new ArrayList<>();
+  private final List<PauseActivity> disturbances = new ArrayList<>();
   private volatile Duration pausedFor = Duration.ZERO;
   private byte[] archive = OpenableSnapshots.read("snapshot.snap");
   private Duration downloadTime = Duration.ZERO;
@@ -162,7 +162,7 @@ final class PausedRestoreTest {
 
     assertEnded(run(false), RestoreEffect.APPLIED);
 
-    assertThat(stages).doesNotContain(RestoreStage.REPEATING);
+    assertThat(stages).doesNotContain(RestoreStage.RETRYING_PAUSE);
     assertThat(pausedFor).isGreaterThan(Duration.ofSeconds(10));
   }
 
@@ -175,7 +175,7 @@ final class PausedRestoreTest {
           runFor(Duration.ofSeconds(12));
         });
     assertEnded(run(false), RestoreEffect.APPLIED);
-    assertThat(stages).containsOnlyOnce(RestoreStage.REPEATING, RestoreStage.APPLYING);
+    assertThat(stages).containsOnlyOnce(RestoreStage.RETRYING_PAUSE, RestoreStage.APPLYING);
   }
 
   @Test
@@ -291,10 +291,11 @@ final class PausedRestoreTest {
           cluster.after(Duration.ofSeconds(9), cluster::write);
         });
     actions.put(
-        RestoreStage.REPEATING, () -> actions.put(RestoreStage.SENDING, cluster::writeByItself));
+        RestoreStage.RETRYING_PAUSE,
+        () -> actions.put(RestoreStage.SENDING, cluster::writeByItself));
     assertEnded(run(false), RestoreEffect.APPLIED);
     assertThat(disturbances)
-        .flatMap(Activity::writeDescriptions)
+        .flatMap(PauseActivity::writeDescriptions)
         .containsExactly("secret/ (1 request)");
   }
 
@@ -338,7 +339,7 @@ final class PausedRestoreTest {
     makeBusy(Map.of());
     cluster.onDownload(cluster::hideMetrics);
     assertEnded(run(false), RestoreEffect.UNCHANGED);
-    assertThat(disturbances).map(Activity::unknownWriteCount).containsExactly(1L, 1L, 1L);
+    assertThat(disturbances).map(PauseActivity::unknownWriteCount).containsExactly(1L, 1L, 1L);
   }
 
   @Test
@@ -461,7 +462,7 @@ final class PausedRestoreTest {
     actions.put(RestoreStage.SENDING, () -> cluster.stop(0));
     actions.put(RestoreStage.ENDING_PAUSE, () -> Thread.currentThread().interrupt());
     assertThat(run(false).pauseState()).isEqualTo(PauseState.UNKNOWN);
-    assertThat(stages).endsWith(RestoreStage.ENDING_PAUSE_FIRST);
+    assertThat(stages).endsWith(RestoreStage.ENDING_PAUSE_BEFORE_EXIT);
     assertThat(pausedFor).isLessThan(Duration.ofSeconds(15));
   }
 
@@ -552,7 +553,7 @@ final class PausedRestoreTest {
     public void onPostponed(Duration time) {}
 
     @Override
-    public void onAttemptAborted(Activity activity) {
+    public void onAttemptAborted(PauseActivity activity) {
       disturbances.add(activity);
     }
 

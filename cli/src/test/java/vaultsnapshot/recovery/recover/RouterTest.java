@@ -15,9 +15,9 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.RecoverOption;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.Selection;
-import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
@@ -93,8 +93,8 @@ typo/app/db               |                   | absent: NOT_IN_SNAPSHOT
   }
 
   private String routeOf(String path, String options) throws IOException, InterruptedException {
-    WantedPath wanted =
-        WantedPath.of(path, Optional.of("copy/").filter(_ -> options.contains("--to")));
+    RequestedPath wanted =
+        RequestedPath.of(path, Optional.of("copy/").filter(_ -> options.contains("--to")));
     RecoveryRequest request =
         new RecoveryRequest(
             DataApi.of(VAULT.session(), ""),
@@ -105,7 +105,7 @@ typo/app/db               |                   | absent: NOT_IN_SNAPSHOT
             Selection.of(options.contains("--old-credentials") ? List.of(wanted) : List.of()),
             Optional.of(1L).filter(_ -> options.contains("--secret-version")),
             options.contains("--whole") ? Set.of(RecoverOption.WHOLE) : Set.of(),
-            SecretChoice.NONE);
+            SecretChoice.WHOLE_VALUE);
     try {
       return describe(
           new Router(request, new SnapshotMounts(snapshot), new Cluster()).routeOf(wanted));
@@ -122,7 +122,7 @@ typo/app/db               |                   | absent: NOT_IN_SNAPSHOT
               + (whole ? "WHOLE" : "")
               + (whole && records ? "_OR_" : "")
               + (records ? "RECORDS" : "");
-      case Route.Records _ -> "records";
+      case Route.RecordsInPause _ -> "records";
       case Route.WholeMount _ -> "whole engine";
       case Route.Refused(Note reason) -> "refused: " + reason;
       case Route.Absent(List<Note> reason) -> "absent: " + reason;

@@ -15,15 +15,15 @@ final class RestoreMethodTest {
       textBlock =
           """
           source,        target seal  , new cluster, old cluster, may use KMS, method
-          TARGET,        awskms,        false,       UNKNOWN,     true,        PLAIN
-          TARGET,        static,        false,       UNKNOWN,     false,       REWRITTEN
-          TARGET,        awskms,        false,       RUNS,        false,       REWRITTEN
+          SAME_CLUSTER,  awskms,        false,       UNKNOWN,     true,        PLAIN
+          SAME_CLUSTER,  static,        false,       UNKNOWN,     false,       REWRITTEN
+          SAME_CLUSTER,  awskms,        false,       STILL_RUNNING, false,       REWRITTEN
           OTHER_NODES,   awskms,        false,       UNKNOWN,     true,        REWRITTEN
-          OTHER_CLUSTER, awskms,        false,       IS_GONE,     true,        REWRITTEN
-          OTHER_CLUSTER, awskms,        false,       IS_GONE,     false,       PLAIN
-          OTHER_CLUSTER, awskms,        false,       RUNS,        false,       REWRITTEN
+          OTHER_CLUSTER, awskms,        false,       GONE,        true,        REWRITTEN
+          OTHER_CLUSTER, awskms,        false,       GONE,        false,       PLAIN
+          OTHER_CLUSTER, awskms,        false,       STILL_RUNNING, false,       REWRITTEN
           OTHER_CLUSTER, static,        true,        UNKNOWN,     true,        PLAIN
-          OTHER_CLUSTER, static,        true,        RUNS,        true,        REWRITTEN
+          OTHER_CLUSTER, static,        true,        STILL_RUNNING, true,        REWRITTEN
           """)
   void methodDependsOnSourceSealAndAnswer(
       ClusterComparison.SourceRelation source,

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.cluster.WarningTexts;
+import vaultsnapshot.cli.cluster.RestoreWarningTexts;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
@@ -85,7 +85,7 @@ final class VersionChecksTest {
         new IncomingSnapshot.MadeForTarget(
             snapshot, MountTableSize.afterAdding(fresh, List.of()), fresh);
     return TargetCheck.runAll(cluster.session(), target, incoming).stream()
-        .map(WarningTexts::riskAndAdvice)
+        .map(RestoreWarningTexts::riskAndAdvice)
         .toList();
   }
 

@@ -19,13 +19,13 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.SecretId;
 import vaultsnapshot.recovery.plan.ComparedPaths;
+import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.MountHash;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -124,7 +124,7 @@ final class SavedPlanCheckTest {
 
   /** Plans again as a planner would whose items are independent. */
   private List<Note.Code> outdated(Plan saved, Plan fresh) throws Exception {
-    PathsLeftOut leftOut = check(saved).findUnlistedPaths(fresh);
+    DroppedPaths leftOut = check(saved).findUnlistedPaths(fresh);
     Plan limited =
         new Plan(
             fresh.changes().stream().filter(each -> !leftOut.contains(each.path())).toList(),
@@ -230,7 +230,7 @@ final class SavedPlanCheckTest {
 
   @Test
   void everyNoteMustBeListedWithItsValues() throws Exception {
-    assertThat(covers(update("a"), update("a", IntendedOmission.MFA_SECRETS.note()))).isFalse();
+    assertThat(covers(update("a"), update("a", OmissionReason.MFA_SECRETS.note()))).isFalse();
     assertThat(
             covers(
                 update("a", SideEffect.EVICTS_VERSIONS.note(1)),
@@ -319,7 +319,7 @@ final class SavedPlanCheckTest {
 
     assertThat(covers(whole, create("kv/a"))).isFalse();
     assertThat(
-            outdated(plan(whole), skipping("kv/a", Category.KEPT, IntendedOmission.DIFFERS.note())))
+            outdated(plan(whole), skipping("kv/a", Category.KEPT, OmissionReason.DIFFERS.note())))
         .isNotEmpty();
     assertThat(outdated(plan(whole, create("kv/a")), plan(create("kv/a")))).isEmpty();
     assertThat(covers(create("kv/"), create("kv/a"))).isTrue();
@@ -360,16 +360,16 @@ final class SavedPlanCheckTest {
   }
 
   @ParameterizedTest
-  @EnumSource(IntendedOmission.class)
-  void newOmissionOutdatesAnUpdate(IntendedOmission omission) throws Exception {
+  @EnumSource(OmissionReason.class)
+  void newOmissionOutdatesAnUpdate(OmissionReason omission) throws Exception {
     Plan skipped = skipping("a", Category.OMITTED, omission.note());
 
     assertThat(outdated(plan(update("a")), skipped).isEmpty())
         .isEqualTo(
             Set.of(
-                    IntendedOmission.ADDED,
-                    IntendedOmission.UNREADABLE_LIMITS,
-                    IntendedOmission.CYCLIC_SUBGROUPS)
+                    OmissionReason.ADDED,
+                    OmissionReason.UNREADABLE_LIMITS,
+                    OmissionReason.CYCLIC_SUBGROUPS)
                 .contains(omission));
     assertThat(outdated(plan(update("a", omission.note())), skipped)).isEmpty();
   }
@@ -403,12 +403,12 @@ final class SavedPlanCheckTest {
             update("pki/issuer/root", SideEffect.REBUILDS_CRL.note()));
     Plan saved = plan(change(Action.UPDATE, "kv/config", 1, LIFETIME), create("pki/"));
 
-    assertThat(check(saved).findUnlistedPaths(fresh)).isEqualTo(PathsLeftOut.NOTHING);
+    assertThat(check(saved).findUnlistedPaths(fresh)).isEqualTo(DroppedPaths.NOTHING);
     assertThat(outdated(saved, fresh)).isEmpty();
     assertThat(check(plan(update("kv/config"))).findUnlistedPaths(fresh).notInSavedPlan())
         .hasSize(2);
     excluded = Set.of(KV.resolve("a/b"));
-    assertThat(check(saved).findUnlistedPaths(fresh)).isEqualTo(PathsLeftOut.excluding(excluded));
+    assertThat(check(saved).findUnlistedPaths(fresh)).isEqualTo(DroppedPaths.excluding(excluded));
   }
 
   @Test
@@ -505,7 +505,7 @@ final class SavedPlanCheckTest {
   private record SampleRun(Plan plan, ComparedPaths comparedPaths, List<PlannedChange> followUps)
       implements Replannable<SampleRun> {
     @Override
-    public SampleRun replanWithout(PathsLeftOut paths) {
+    public SampleRun replanWithout(DroppedPaths paths) {
       List<PlannedChange> rest =
           plan.changes().stream().filter(each -> !paths.contains(each.path())).toList();
       return new SampleRun(

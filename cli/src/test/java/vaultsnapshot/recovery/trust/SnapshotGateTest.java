@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.cli.context.CommandContext;
-import vaultsnapshot.cli.selection.CheckPrompts;
 import vaultsnapshot.cli.selection.KeyDialog;
+import vaultsnapshot.cli.selection.TrustCheckPrompts;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
@@ -51,7 +51,7 @@ final class SnapshotGateTest {
         };
     return new SnapshotGate(
         SnapshotPurpose.READ,
-        new CheckPrompts(context, SnapshotPurpose.READ, /* mayAsk= */ false),
+        new TrustCheckPrompts(context, SnapshotPurpose.READ, /* mayAsk= */ false),
         unsealer);
   }
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.recovery.compare.Difference;
-import vaultsnapshot.recovery.inspect.diff.Scope;
+import vaultsnapshot.recovery.inspect.diff.DiffScope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.merge.MergeResult;
 import vaultsnapshot.recovery.plan.ItemProblem;
@@ -45,8 +45,8 @@ final class VerdictTest {
   static void compareRecordedSnapshots() throws IOException {
     try (OpenSnapshot before = OpenableSnapshots.incident("before");
         OpenSnapshot after = OpenableSnapshots.incident("after")) {
-      noLaterChanges = SnapshotDiff.between(before, before, Scope.EVERYTHING);
-      laterChanges = SnapshotDiff.between(before, after, Scope.EVERYTHING);
+      noLaterChanges = SnapshotDiff.between(before, before, DiffScope.EVERYTHING);
+      laterChanges = SnapshotDiff.between(before, after, DiffScope.EVERYTHING);
     }
   }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.login.VaultToken;
-import vaultsnapshot.stack.setup.SetupPlan.Part;
+import vaultsnapshot.stack.setup.SetupPlan.LoginResource;
 import vaultsnapshot.support.clients.TestVaultClient;
 import vaultsnapshot.support.fakes.FakeVault;
 
@@ -27,7 +27,7 @@ final class SnapshotRoleTest {
   private final SnapshotRole role =
       new SnapshotRole(
           client.session(
-              TestVaultClient.activeNode(node.address()), VaultToken.given(new Secret("token"))),
+              TestVaultClient.activeNode(node.address()), VaultToken.fromUser(new Secret("token"))),
           "snapshot");
 
   @Test
@@ -43,7 +43,7 @@ final class SnapshotRoleTest {
                   : FakeVault.error(404, "not found"));
     }
 
-    role.createParts(Set.of(Part.ROLE));
+    role.createParts(Set.of(LoginResource.ROLE));
 
     assertThat(role.issueLogin().roleId()).isEqualTo("r");
   }

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import vaultsnapshot.cli.Commands;
-import vaultsnapshot.cli.cluster.StageTexts;
+import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.cli.terminal.Layout;
@@ -102,7 +102,7 @@ public final class TestCommandLine {
 
   /** Runs an action on the command's thread whenever a restore or a pause reaches this stage. */
   public void when(RestoreStage stage, Runnable action) {
-    Stream.of(StageTexts.describeStage(stage), PauseProgress.stageMessage(stage))
+    Stream.of(RestoreStageTexts.describeStage(stage), PauseProgress.stageMessage(stage))
         .distinct()
         .forEach(text -> when(text, action));
   }

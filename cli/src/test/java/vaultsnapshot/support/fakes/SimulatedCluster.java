@@ -146,7 +146,7 @@ public final class SimulatedCluster implements AutoCloseable {
     return new VaultSession(
         client,
         new ActiveNode(address(0), "id", version, 0, "shamir", 1, 1),
-        VaultToken.given(new Secret("token")));
+        VaultToken.fromUser(new Secret("token")));
   }
 
   public TargetCluster target() throws IOException, InterruptedException {

@@ -43,7 +43,8 @@ public final class Comparisons {
               Set.of(),
               simulated.plugins());
       String id = source == ClusterComparison.SourceRelation.OTHER_CLUSTER ? "other" : "id";
-      String node = source == ClusterComparison.SourceRelation.TARGET ? "own:8201" : "other:8201";
+      String node =
+          source == ClusterComparison.SourceRelation.SAME_CLUSTER ? "own:8201" : "other:8201";
       SnapshotMeta meta = new SnapshotMeta(1, "", 1, 1, 1, Set.of(node));
       return new ClusterComparison(
           target, Optional.of(id), Optional.empty(), meta, origin, newCluster);

@@ -84,7 +84,8 @@ public final class SampleMerge {
 
   /** Merges as the revert of a run does. */
   public static String revert(ThreeStates states, String options) {
-    return undo(new ThreeStates(states.before, states.after, states.now, UndoMode.RUN), options);
+    return undo(
+        new ThreeStates(states.before, states.after, states.now, UndoMode.EARLIER_RUN), options);
   }
 
   public static String undo(ThreeStates states) {

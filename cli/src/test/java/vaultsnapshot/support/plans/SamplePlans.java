@@ -14,8 +14,8 @@ import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -151,7 +151,7 @@ public final class SamplePlans {
                     Category.CONFLICT,
                     MergeSkipReason.EDITED_LATER.note("value")),
                 new Skip(
-                    new FullPath("secret/app/new"), Category.ADDED, IntendedOmission.ADDED.note())),
+                    new FullPath("secret/app/new"), Category.ADDED, OmissionReason.ADDED.note())),
             List.of(PlanNotice.WIDER_THAN_REQUESTED.note()),
             0));
   }

@@ -15,10 +15,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -279,7 +279,7 @@ public record AdviceJudge(
 
   private boolean hadOtherId(String path) {
     return !Collections.disjoint(
-        first.codes(path), Set.of(IntendedOmission.ID_OF_COPY, ItemProblem.IDENTITY_RECREATED));
+        first.codes(path), Set.of(OmissionReason.ID_OF_COPY, ItemProblem.IDENTITY_RECREATED));
   }
 
   /** A group that gets its original ID back also gets its members back. */

@@ -85,7 +85,7 @@ public final class BusyPauseBench {
       String output = cluster.output();
       Round round =
           new Round(
-              isBack && !output.contains(PauseProgress.stageMessage(RestoreStage.REPEATING)),
+              isBack && !output.contains(PauseProgress.stageMessage(RestoreStage.RETRYING_PAUSE)),
               client.longestGapSeconds(),
               PauseBench.seconds(PauseBench.ESTIMATE, output));
       System.out.println(round.atFirstAttempt() ? round : round + "\n" + output);

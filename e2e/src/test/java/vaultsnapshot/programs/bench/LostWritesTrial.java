@@ -79,7 +79,7 @@ public final class LostWritesTrial {
     long attempts = 0;
     while (!command.isDone()) {
       Instant now = Instant.now();
-      if (count(RestoreStage.PAUSING) + count(RestoreStage.REPEATING) > attempts) {
+      if (count(RestoreStage.PAUSING) + count(RestoreStage.RETRYING_PAUSE) > attempts) {
         attempts++;
         // The attempt takes its snapshot when the next interval begins.
         next =

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.regex.Pattern;
-import vaultsnapshot.cli.cluster.StageTexts;
+import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.recovery.restore.send.RestoreStage;
 import vaultsnapshot.support.production.ProductionCluster;
@@ -69,10 +69,10 @@ public final class SlowPauseBench {
               estimate,
               downtime,
               downtime / estimate,
-              output.contains(PauseProgress.stageMessage(RestoreStage.REPEATING))
+              output.contains(PauseProgress.stageMessage(RestoreStage.RETRYING_PAUSE))
                   ? ", with several attempts"
                   : "",
-              output.contains(StageTexts.NO_DEADLOCK_GUARD_WARNING)
+              output.contains(RestoreStageTexts.NO_DEADLOCK_GUARD_WARNING)
                   ? ", without the deadlock guard"
                   : "");
     }

@@ -163,7 +163,7 @@ public record NodeStatusReader(RequestSender sender) {
 
   public LeaderStatus readLeaderStatus(URI address) throws VaultException, InterruptedException {
     JsonObject leader = sender.sendForJson(address, VaultRequest.of(VaultOperation.LEADER));
-    if (sender.pin().isPresent() && !sender.pin().get().pinIfFirstAndMatch(leader)) {
+    if (sender.pin().isPresent() && !sender.pin().get().pinOrVerify(leader)) {
       throw ActiveNodePin.noLongerActiveError(address);
     }
     return LeaderStatus.parse(leader)

@@ -32,7 +32,7 @@ public final class ActiveNodePin {
    * Returns whether a response of {@code sys/leader} comes from the pinned node. The first active
    * node that responds becomes the pinned node.
    */
-  public synchronized boolean pinIfFirstAndMatch(JsonObject leaderJson) {
+  public synchronized boolean pinOrVerify(JsonObject leaderJson) {
     if (!Json.flag(leaderJson, "is_self").orElse(false)) {
       return false;
     }
@@ -66,7 +66,7 @@ public final class ActiveNodePin {
    */
   synchronized boolean verifyConnection(
       HttpClientConnection connection, JsonObject leaderJson, boolean staysOpen) {
-    boolean isPinnedNode = pinIfFirstAndMatch(leaderJson);
+    boolean isPinnedNode = pinOrVerify(leaderJson);
     consecutiveCloses = isPinnedNode && !staysOpen ? consecutiveCloses + 1 : 0;
     if (isPinnedNode && staysOpen) {
       verifiedConnections.add(connection);

@@ -15,7 +15,7 @@ import vaultsnapshot.core.vault.http.VaultException.Outcome;
  *
  * @param address the node that responded, after redirects
  * @param retryAfter the delay in the Retry-After header; zero if there is no such header
- * @param sentBySuffix a text such as ", sent by nginx" if the Server header names a gateway, or
+ * @param senderSuffix a text such as ", sent by nginx" if the Server header names a gateway, or
  *     else empty
  */
 public record VaultResponse(
@@ -23,7 +23,7 @@ public record VaultResponse(
     URI address,
     int status,
     Duration retryAfter,
-    String sentBySuffix,
+    String senderSuffix,
     String body) {
   private static final int MAX_ERROR_LENGTH = 1_000;
 
@@ -51,7 +51,7 @@ public record VaultResponse(
           .operation()
           .notFromVaultError(
               address,
-              (isWebPage ? "a web page" : "status " + status) + sentBySuffix,
+              (isWebPage ? "a web page" : "status " + status) + senderSuffix,
               hasVaultResponded)
           .setStatus(status);
     }
@@ -227,7 +227,7 @@ public record VaultResponse(
     }
     if (errors.isEmpty()) {
       return isNonVaultError()
-          ? "an error that doesn't come from Vault" + sentBySuffix
+          ? "an error that doesn't come from Vault" + senderSuffix
           : "no error message from Vault";
     }
     return "'%s'"

@@ -41,7 +41,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   public VaultToken logIn(URI address, Login login) throws VaultException, InterruptedException {
     if (login instanceof Login.Token tokenLogin) {
       requireUnwrapped(address, tokenLogin.token());
-      return VaultToken.given(tokenLogin.token());
+      return VaultToken.fromUser(tokenLogin.token());
     }
     Attempt attempt = prepareAttempt(login);
     VaultResponse response;
@@ -117,7 +117,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
     }
     return Json.wholeNumber(auth, "num_uses").orElse(0L) == 0
         ? VaultToken.Kind.SERVICE
-        : VaultToken.Kind.LIMITED;
+        : VaultToken.Kind.USE_LIMITED;
   }
 
   /**

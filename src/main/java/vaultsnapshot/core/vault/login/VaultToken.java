@@ -10,29 +10,29 @@ public record VaultToken(Secret value, Kind kind) {
     /** A service token from a login. The backup function revokes it after use. */
     SERVICE,
     /** A use-limited token from a login. Vault revokes it after its last use. */
-    LIMITED,
+    USE_LIMITED,
     /**
      * A batch token from a login. It is left to expire, because Vault refuses to revoke it (400).
      */
     BATCH,
     /** A token that the user gave to the CLI, which doesn't revoke it. */
-    GIVEN,
+    FROM_USER,
     /**
      * A token that is stored in the Secrets Manager secret. Every backup reuses it, so the function
      * doesn't revoke it.
      */
-    STORED
+    FROM_SECRET
   }
 
-  public static VaultToken given(Secret value) {
-    return new VaultToken(value, Kind.GIVEN);
+  public static VaultToken fromUser(Secret value) {
+    return new VaultToken(value, Kind.FROM_USER);
   }
 
   public TokenOrigin origin() {
     return switch (kind) {
-      case SERVICE, LIMITED, BATCH -> TokenOrigin.LOGIN;
-      case GIVEN -> TokenOrigin.USER;
-      case STORED -> TokenOrigin.SECRET;
+      case SERVICE, USE_LIMITED, BATCH -> TokenOrigin.LOGIN;
+      case FROM_USER -> TokenOrigin.USER;
+      case FROM_SECRET -> TokenOrigin.SECRET;
     };
   }
 }

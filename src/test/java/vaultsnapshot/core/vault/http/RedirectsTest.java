@@ -32,7 +32,7 @@ import vaultsnapshot.support.fakes.RefusingPort;
 import vaultsnapshot.support.fakes.SharedCertificates;
 
 final class RedirectsTest {
-  private static final VaultToken TOKEN = VaultToken.given(new Secret("hvs.a-token"));
+  private static final VaultToken TOKEN = VaultToken.fromUser(new Secret("hvs.a-token"));
 
   @AutoClose private final Closeables closeables = new Closeables();
   private final FakeVault leader = closeables.add(FakeVault.start().answer(SNAPSHOT, archive()));

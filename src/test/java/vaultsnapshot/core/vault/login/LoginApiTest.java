@@ -89,7 +89,7 @@ final class LoginApiTest {
   void givenTokenIsNotUsed() throws IOException, InterruptedException {
     Login given = new Login.Token(new Secret("hvs.given"));
     VaultToken token = client.login(activeNode(node.address()), given);
-    assertThat(token.kind()).isEqualTo(VaultToken.Kind.GIVEN);
+    assertThat(token.kind()).isEqualTo(VaultToken.Kind.FROM_USER);
     assertThat(node.requests())
         .singleElement()
         .satisfies(request ->

@@ -12,7 +12,7 @@ import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.cli.terminal.OutputMode;
 import vaultsnapshot.cli.terminal.TextKind;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
-import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.IdentityPath;
@@ -239,7 +239,7 @@ public final class MergeSkipTexts {
       // A recreated entity or group can't be replaced with the original while a later membership or
       // policy refers to its new ID, so the user must remove those references first.
       case CREATED_AGAIN, SUCCESSOR_EDITED ->
-          (WantedPath.of(renderer.item().text()).isIdentity()
+          (RequestedPath.of(renderer.item().text()).isIdentity()
                   ? "To keep both, rename the new one%s\nThen repeat this 'undo' for the same period.\nTo revert it anyway, remove any references to the new one, and "
                       .formatted(renderer.renameIdentityAdvice())
                   : renderer.item().text().matches("(.*/)?auth/.+/")

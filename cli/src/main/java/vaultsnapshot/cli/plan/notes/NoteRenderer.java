@@ -7,15 +7,15 @@ import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
-import vaultsnapshot.cli.selection.CheckTexts;
+import vaultsnapshot.cli.selection.TrustCheckTexts;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.cluster.UrlPaths;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
@@ -55,10 +55,10 @@ public record NoteRenderer(
   public String text() {
     return switch (note.code()) {
       case SideEffect effect -> SideEffectTexts.message(effect, this);
-      case IntendedOmission omission -> OmissionTexts.message(omission, this);
+      case OmissionReason omission -> OmissionTexts.message(omission, this);
       case ItemProblem problem -> ProblemTexts.message(problem, this);
       case PlanNotice notice -> NoticeTexts.message(notice, this);
-      case SnapshotWarning _ -> CheckTexts.warningText(note);
+      case SnapshotWarning _ -> TrustCheckTexts.warningText(note);
       case MergeSkipReason reason -> MergeSkipTexts.message(reason, this);
     };
   }
@@ -106,7 +106,7 @@ public record NoteRenderer(
    * plus {@code suffix}.
    */
   String copyKeyAdvice(String suffix) {
-    return suggestions.hasOtherTarget()
+    return suggestions.hasOtherTargetPath()
         ? "choose a new name with --to."
         : suggestions
             .renderDerivedCommand(command -> command.recoverTo(item, item.resolve(suffix)))

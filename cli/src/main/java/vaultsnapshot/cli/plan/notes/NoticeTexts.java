@@ -169,7 +169,7 @@ public final class NoticeTexts {
   public static TextKind kindOfOmittedText(Note notice) {
     return notice.is(PlanNotice.WIDER_THAN_REQUESTED) || notice.is(PlanNotice.WHOLE_MOUNTS)
         ? TextKind.EXPLANATION
-        : TextKind.CONSEQUENCE;
+        : TextKind.ESSENTIAL;
   }
 
   /** Returns whether {@link #summarizeKeptItems} covers a notice. */
@@ -245,7 +245,7 @@ public final class NoticeTexts {
   private static String partialRecoveryMessage(String lostParts, NoteRenderer renderer) {
     String lossMessage =
         "%s will be recovered without %s.".formatted(renderer.quotedPaths(), lostParts);
-    return renderer.suggestions().hasOtherTarget()
+    return renderer.suggestions().hasOtherTargetPath()
             || renderer.suggestions().isOtherCluster()
             || renderer.note().isInOtherNamespace()
         ? lossMessage

@@ -1,18 +1,18 @@
 package vaultsnapshot.cli.plan.notes;
 
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
-import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.OmissionReason;
 
 /** The wording for what a plan leaves out by design. */
 final class OmissionTexts {
   private OmissionTexts() {}
 
-  static String message(IntendedOmission code, NoteRenderer renderer) {
+  static String message(OmissionReason code, NoteRenderer renderer) {
     return switch (code) {
       case ADDED -> "created after the snapshot that you are reverting to";
       case DIFFERS -> "differs from the snapshot; add --overwrite to revert it";
       case UNCOMPARED ->
-          renderer.suggestions().hasOtherTarget()
+          renderer.suggestions().hasOtherTargetPath()
               ? "not copied, because Vault's API can't write it"
               : "not compared, because that takes a snapshot of the cluster. If you suspect a change, pass this path by itself to 'recover' with "
                   + renderer.suggestions().snapshotOption();

@@ -260,7 +260,7 @@ final class ProblemTexts {
   }
 
   private static String keyConflictMessage(NoteRenderer renderer) {
-    if (renderer.suggestions().hasOtherTarget()) {
+    if (renderer.suggestions().hasOtherTargetPath()) {
       return "A different key already has this name. Choose a new name with --to.";
     }
     if (renderer.note().values().contains(ItemProblem.IN_OTHER_MOUNT)) {

@@ -26,8 +26,8 @@ import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.cli.plan.suggest.UndoArguments;
 import vaultsnapshot.cli.plan.text.PlanRenderer;
+import vaultsnapshot.cli.plan.text.PlanTimes;
 import vaultsnapshot.cli.plan.text.ResultRenderer;
-import vaultsnapshot.cli.plan.text.Times;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -114,7 +114,7 @@ public record PlanFile(
                 .map(downtime -> new PlanReport.Downtime(downtime.seconds(), List.of())),
             header.excluded().stream().map(FullPath::new).toList(),
             new Suggestions(
-                CommandRenderer.plain(header.cluster().namespace()),
+                CommandRenderer.withoutInheritedSettings(header.cluster().namespace()),
                 header.snapshotLocation(),
                 Json.object(json, "request").map(request -> commandOf(header, request)),
                 plan.changedAndFailedPaths().sorted().toList(),
@@ -215,7 +215,7 @@ public record PlanFile(
                 "%s %s%s"
                     .formatted(
                         result.isPresent() ? "Started: " : "Saved:   ",
-                        Times.formatWithAge(instant, now),
+                        PlanTimes.formatWithAge(instant, now),
                         user.map(name -> ", by " + SafeText.quote(name)).orElse("")),
                 Layout.Colour.NONE,
                 layout)));

@@ -96,7 +96,7 @@ public record Suggestions(
   }
 
   /** Returns whether the command chooses fields or a live version of a KV secret. */
-  public boolean hasSecretChoice() {
+  public boolean hasFieldsOrLiveVersion() {
     return asRecover()
         .filter(command -> command.secretChoice().hasFieldsOrLiveVersion())
         .isPresent();
@@ -107,8 +107,8 @@ public record Suggestions(
     return asRecover().filter(SuggestedRecover::hasSinglePathOptions).isPresent();
   }
 
-  public boolean hasOtherTarget() {
-    return asRecover().filter(SuggestedRecover::hasOtherTarget).isPresent();
+  public boolean hasOtherTargetPath() {
+    return asRecover().filter(SuggestedRecover::hasOtherTargetPath).isPresent();
   }
 
   private static String formatFlags(Flag... flags) {
@@ -157,7 +157,7 @@ public record Suggestions(
     if (needsSourceCluster(flags)) {
       return NEEDS_SOURCE_CLUSTER_ADVICE;
     }
-    if (hasOtherTarget() && !Stream.of(flags).allMatch(Flag.OVERWRITE::equals)) {
+    if (hasOtherTargetPath() && !Stream.of(flags).allMatch(Flag.OVERWRITE::equals)) {
       return "you need %sinstead of --to, which writes to the original path."
           .formatted(formatFlags(flags));
     }
@@ -166,7 +166,7 @@ public record Suggestions(
         .orElseGet(() ->
             "run 'recover' for only that path, with %s%s%s"
                 .formatted(
-                    hasOtherTarget() ? "--to and " : "", formatFlags(flags), snapshotOption()));
+                    hasOtherTargetPath() ? "--to and " : "", formatFlags(flags), snapshotOption()));
   }
 
   /** Returns the end of a sentence that says how to recover a whole mount at another path. */

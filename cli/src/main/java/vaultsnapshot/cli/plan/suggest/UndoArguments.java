@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import vaultsnapshot.recovery.inspect.diff.Scope;
+import vaultsnapshot.recovery.inspect.diff.DiffScope;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -42,8 +42,8 @@ public record UndoArguments(
    * Returns the part of the cluster to compare: the requested paths, or the whole namespace if
    * there are none.
    */
-  public Scope scope(String namespace) {
-    return new Scope(
+  public DiffScope scope(String namespace) {
+    return new DiffScope(
         FullPath.namespacePrefix(namespace),
         Stream.concat(paths.stream(), lines.stream())
             .map(path -> new FullPath(path).relativeTo(namespace))

@@ -64,7 +64,7 @@ public record IntervalSummary(
   }
 
   private static boolean mayBreakClients(Change change) {
-    return change.kind() != Kind.ADDED || Restriction.ofPath(change.path()).isPresent();
+    return change.kind() != Kind.ADDED || LockoutKind.ofPath(change.path()).isPresent();
   }
 
   /**

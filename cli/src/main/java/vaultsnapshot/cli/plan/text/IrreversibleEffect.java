@@ -14,17 +14,17 @@ enum IrreversibleEffect {
   EVICTED_VERSIONS(Outcome.LOST, "evicted KV versions"),
   REVOKED_LEASES(Outcome.LOST, "revoked leases and tokens"),
   ROTATED_PASSWORDS(Outcome.LOST, "rotated passwords"),
-  SIGNING_KEYS(Outcome.LOST, "signing keys that an overdue OIDC key replaces"),
-  CREATED_ITEMS(Outcome.STAYS, "created items"),
-  RECOVERED_MOUNTS(Outcome.STAYS, "recovered mounts"),
-  REVIVED_SECRET_IDS(Outcome.STAYS, "revived secret IDs"),
-  REFILLED_CREDENTIALS(Outcome.STAYS, "credentials where there are none now"),
-  ADDED_KEYS(Outcome.STAYS, "added keys and key versions"),
-  CANCELLED_EXPIRIES(Outcome.STAYS, "cancelled KV expiries");
+  REPLACED_SIGNING_KEYS(Outcome.LOST, "signing keys that an overdue OIDC key replaces"),
+  CREATED_ITEMS(Outcome.KEPT, "created items"),
+  RECOVERED_MOUNTS(Outcome.KEPT, "recovered mounts"),
+  REVIVED_SECRET_IDS(Outcome.KEPT, "revived secret IDs"),
+  REFILLED_CREDENTIALS(Outcome.KEPT, "credentials where there are none now"),
+  ADDED_KEYS(Outcome.KEPT, "added keys and key versions"),
+  CANCELLED_EXPIRIES(Outcome.KEPT, "cancelled KV expiries");
 
   private enum Outcome {
     LOST,
-    STAYS
+    KEPT
   }
 
   private final Outcome outcome;
@@ -44,7 +44,7 @@ enum IrreversibleEffect {
       case ROTATED_PASSWORDS ->
           change.hasNote(SideEffect.ROTATES_PASSWORD)
               || change.hasNote(SideEffect.CHECKS_IN_ACCOUNTS);
-      case SIGNING_KEYS -> change.hasNote(SideEffect.OVERDUE_KEY);
+      case REPLACED_SIGNING_KEYS -> change.hasNote(SideEffect.OVERDUE_KEY);
       case CREATED_ITEMS ->
           change.action() == PlannedChange.Action.CREATE && !change.hasNote(SideEffect.WHOLE_MOUNT);
       case RECOVERED_MOUNTS -> change.hasNote(SideEffect.WHOLE_MOUNT);

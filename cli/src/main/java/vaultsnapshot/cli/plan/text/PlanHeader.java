@@ -67,7 +67,7 @@ record PlanHeader(
   /** Returns the snapshots whose location the user has neither typed nor been shown. */
   private static List<PlanReport.Snapshot> snapshotsWithUnseenLocation(
       PlanReport report, CommandContext context) {
-    boolean hasPrintedLocations = context.outputMode().printsOnScreen(TextKind.SOURCE);
+    boolean hasPrintedLocations = context.outputMode().printsOnScreen(TextKind.SNAPSHOT_IN_USE);
     if (hasPrintedLocations) {
       return List.of();
     }
@@ -120,13 +120,13 @@ record PlanHeader(
     PlanReport.Snapshot lastSnapshot = report.snapshots().getLast();
     if (report.operation() == PlanReport.Operation.RECOVER) {
       return linesWithLocation(
-          "Snapshot: " + Times.formatWithAge(firstSnapshot.takenAt(), now), firstSnapshot, "");
+          "Snapshot: " + PlanTimes.formatWithAge(firstSnapshot.takenAt(), now), firstSnapshot, "");
     }
-    String fromText = "Reverts:  changes from " + Times.formatWithZone(firstSnapshot.takenAt());
+    String fromText = "Reverts:  changes from " + PlanTimes.formatWithZone(firstSnapshot.takenAt());
     if (report.snapshots().size() == 1) {
       return linesWithLocation(fromText, firstSnapshot, " to now");
     }
-    String toText = "to " + Times.formatWithZone(lastSnapshot.takenAt());
+    String toText = "to " + PlanTimes.formatWithZone(lastSnapshot.takenAt());
     if (snapshotsShownWithLocation.isEmpty()) {
       return wrap(fromText + " " + toText);
     }

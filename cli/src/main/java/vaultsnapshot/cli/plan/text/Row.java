@@ -27,7 +27,7 @@ record Row(
     String path,
     boolean needsPause,
     List<FieldDiff> fields,
-    List<Times.Written> writeTimes,
+    List<PlanTimes.WriteTime> writeTimes,
     Supplier<List<String>> notesSupplier,
     String sourceVersionText) {
   static final String DETAIL_INDENT = "      ";
@@ -68,7 +68,7 @@ record Row(
       String path,
       boolean needsPause,
       List<FieldDiff> fields,
-      List<Times.Written> writeTimes,
+      List<PlanTimes.WriteTime> writeTimes,
       Supplier<List<String>> notesSupplier) {
     this(marker, path, needsPause, fields, writeTimes, notesSupplier, "");
   }
@@ -131,7 +131,7 @@ record Row(
         ? Stream.empty()
         : Stream.of(
             writeTimes.stream()
-                .map(Times.Written::text)
+                .map(PlanTimes.WriteTime::text)
                 .distinct()
                 .collect(Collectors.joining(", ", "written ", "")));
   }

@@ -65,8 +65,8 @@ final class RowGroup {
     List<String> times =
         rows.stream()
             .flatMap(row -> row.writeTimes().stream())
-            .sorted(Comparator.comparing(Times.Written::time))
-            .map(Times.Written::text)
+            .sorted(Comparator.comparing(PlanTimes.WriteTime::time))
+            .map(PlanTimes.WriteTime::text)
             .distinct()
             .toList();
     return Optional.of(
@@ -77,7 +77,7 @@ final class RowGroup {
     return path.substring(0, path.lastIndexOf('/', path.length() - 2) + 1);
   }
 
-  String nextSegment(Row row) {
+  String segmentAfterPrefix(Row row) {
     String rest = parentOf(row.path()).substring(prefix.length());
     return rest.substring(0, rest.indexOf('/') + 1);
   }

@@ -41,7 +41,7 @@ final class RowGrouping {
    * The most bursts of writes, or distinct sets of field changes, that get a group each. The rows
    * of any further ones share one group.
    */
-  private static final int MAX_SEPARATE_KEYS = 3;
+  private static final int MAX_GROUPS_PER_SPLIT = 3;
 
   private static final Pattern ITEM_KIND_PATTERN =
       Pattern.compile("(?:^|/)(?:auth/.+?/(user|role)s?|sys/policies/(?:acl|password))/.");
@@ -71,7 +71,7 @@ final class RowGrouping {
     }
     for (int previousCount = 0; previousCount != grouping.groups.size(); ) {
       previousCount = grouping.groups.size();
-      grouping.split(group -> groupBy(group.rows(), group::nextSegment), maxGroups);
+      grouping.split(group -> groupBy(group.rows(), group::segmentAfterPrefix), maxGroups);
     }
     return grouping.groups.stream()
         .sorted(
@@ -102,9 +102,9 @@ final class RowGrouping {
   }
 
   /**
-   * Partitions rows by the value of {@code classifier}. The {@code MAX_SEPARATE_KEYS} most common
-   * values get a partition each. Values with at most {@code MAX_TINY_GROUP_ROWS} rows share one
-   * partition, and all remaining values share another.
+   * Partitions rows by the value of {@code classifier}. The {@code MAX_GROUPS_PER_SPLIT} most
+   * common values get a partition each. Values with at most {@code MAX_TINY_GROUP_ROWS} rows share
+   * one partition, and all remaining values share another.
    */
   private static Collection<List<Row>> groupByCommonestKeys(
       List<Row> rows, Function<Row, Object> classifier) {
@@ -117,7 +117,9 @@ final class RowGrouping {
       for (Row row : parts.get(rank)) {
         ranks.put(
             row,
-            parts.get(rank).size() <= MAX_TINY_GROUP_ROWS ? -1 : Math.min(rank, MAX_SEPARATE_KEYS));
+            parts.get(rank).size() <= MAX_TINY_GROUP_ROWS
+                ? -1
+                : Math.min(rank, MAX_GROUPS_PER_SPLIT));
       }
     }
     return groupBy(rows, row -> ranks.getOrDefault(row, -1));
@@ -133,7 +135,7 @@ final class RowGrouping {
     for (Instant time :
         rows.stream()
             .flatMap(row -> row.writeTimes().stream())
-            .map(Times.Written::time)
+            .map(PlanTimes.WriteTime::time)
             .sorted()
             .toList()) {
       if (time.isAfter(burstEnd)) {

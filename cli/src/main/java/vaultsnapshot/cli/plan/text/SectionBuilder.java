@@ -25,8 +25,8 @@ import vaultsnapshot.cli.plan.text.Row.Marker;
 import vaultsnapshot.cli.terminal.OutputMode;
 import vaultsnapshot.cli.terminal.SecretsInArguments;
 import vaultsnapshot.core.vault.http.DeniedRequest;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
@@ -53,8 +53,8 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
   private enum Risk {
     IRREVERSIBLE,
     NEEDS_BACKUP,
-    OUTSIDE,
-    ACCESS,
+    OUTSIDE_WINDOW,
+    CHANGES_ACCESS,
     NONE
   }
 
@@ -88,10 +88,11 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
             rows.getOrDefault(Risk.NEEDS_BACKUP, List.of())));
     sections.add(
         new Section(
-            "Written " + Times.describeOutside(report.window()) + ", but will be reverted too",
+            "Written " + PlanTimes.describeOutside(report.window()) + ", but will be reverted too",
             true,
-            rows.getOrDefault(Risk.OUTSIDE, List.of())));
-    sections.add(new Section("Access changes", true, rows.getOrDefault(Risk.ACCESS, List.of())));
+            rows.getOrDefault(Risk.OUTSIDE_WINDOW, List.of())));
+    sections.add(
+        new Section("Access changes", true, rows.getOrDefault(Risk.CHANGES_ACCESS, List.of())));
     sections.addAll(skipSections(skippedItems.stream().filter(Skip::isFailure).toList()));
     sections.add(
         new Section(
@@ -123,7 +124,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     List<Row> restrictionRows = new ArrayList<>();
     List<Skip> otherSkips = new ArrayList<>();
     for (Skip skip : skips) {
-      Restriction.ofPath(skip.path().text())
+      LockoutKind.ofPath(skip.path().text())
           .map(kind -> row(skip, () -> List.of(kind.advice(skip.path(), vaultCommands))))
           .ifPresentOrElse(restrictionRows::add, () -> otherSkips.add(skip));
     }
@@ -242,9 +243,9 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
           : Risk.IRREVERSIBLE;
     }
     if (change.writeTimes().areOutsideWindow()) {
-      return Risk.OUTSIDE;
+      return Risk.OUTSIDE_WINDOW;
     }
-    return change.accessChange().isPresent() ? Risk.ACCESS : Risk.NONE;
+    return change.accessChange().isPresent() ? Risk.CHANGES_ACCESS : Risk.NONE;
   }
 
   private Row row(PlannedChange change) {
@@ -260,7 +261,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
         relativePath(change.path()),
         change.needsPause(),
         change.diffFromCurrent(),
-        Times.formatWriteTimes(change.writeTimes().instants(), report),
+        PlanTimes.formatWriteTimes(change.writeTimes().instants(), report),
         () -> notesOf(change),
         describeSourceVersion(change));
   }
@@ -278,17 +279,17 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
                 .formatted(
                     change.hasNote(SideEffect.ONLY_FIELDS) ? "from" : "back to",
                     SafeText.quote(note.valueAt(0)),
-                    Times.formatWithZone(note.valueAt(1))))
+                    PlanTimes.formatWithZone(note.valueAt(1))))
         .orElse("");
   }
 
   private List<String> notesOf(PlannedChange change) {
     List<String> notes = new ArrayList<>();
     if (change.writeTimes().areOutsideWindow() && change.losesDataPermanently()) {
-      notes.add(Times.describeOutside(report.window()));
+      notes.add(PlanTimes.describeOutside(report.window()));
     }
     if (change.writeTimes().arePartlyOutsideWindow(report.window())) {
-      notes.add("also reverts what was written " + Times.describeOutside(report.window()));
+      notes.add("also reverts what was written " + PlanTimes.describeOutside(report.window()));
     }
     if (change.accessChange().isPresent() && change.losesDataPermanently()) {
       notes.add("access change");
@@ -322,7 +323,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     }
     Instant headerTime = report.snapshots().getFirst().takenAt();
     return SideEffect.REVERTS_WRITES.noteWithValues(
-        note.values().stream().map(value -> Times.withoutDate(value, headerTime)).toList());
+        note.values().stream().map(value -> PlanTimes.withoutDate(value, headerTime)).toList());
   }
 
   private Optional<Hint> hintFor(FullPath path) {
@@ -344,7 +345,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     List<NoteRenderer> reasons =
         skip.reasons().stream()
             // Omit these two reasons, because the section's heading already states them.
-            .filter(note -> !note.is(IntendedOmission.ADDED) && !note.is(IntendedOmission.DIFFERS))
+            .filter(note -> !note.is(OmissionReason.ADDED) && !note.is(OmissionReason.DIFFERS))
             .map(note ->
                 new NoteRenderer(
                     report.operation(),

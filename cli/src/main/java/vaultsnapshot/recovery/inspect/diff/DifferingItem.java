@@ -30,7 +30,7 @@ final class DifferingItem {
   /**
    * Returns the part that gives the item its path and type: the oldest main part, if it has one.
    */
-  ItemPart leadingPart() {
+  ItemPart identifyingPart() {
     return partBefore.or(() -> partAfter).orElse(firstSeenPart);
   }
 
@@ -43,7 +43,7 @@ final class DifferingItem {
    * part from another of its records if there are none. The same part can appear twice.
    */
   Stream<ItemPart> mainPartsOrFallback() {
-    return Stream.concat(Stream.of(leadingPart()), partAfter.stream());
+    return Stream.concat(Stream.of(identifyingPart()), partAfter.stream());
   }
 
   Set<String> paths() {
@@ -53,7 +53,7 @@ final class DifferingItem {
   }
 
   Optional<ChangedItem.PolicyTexts> policyTexts() {
-    return leadingPart()
+    return identifyingPart()
         .type()
         .fieldRules()
         .policyTextField()
@@ -97,15 +97,15 @@ final class DifferingItem {
 
   /** Returns whether the item is a setting that has default values while it has no record. */
   private boolean hasDefaults() {
-    return leadingPart().type().form().hasDefaults();
+    return identifyingPart().type().form().hasDefaults();
   }
 
   /** Compares the item's fields. The first snapshot can be the newer one. */
-  ItemComparison compareFields(ComparedSnapshot first, ComparedSnapshot second) {
+  ItemComparison compareFields(SnapshotCursor first, SnapshotCursor second) {
     if (partBefore.isPresent() && partAfter.isPresent()) {
       return first.takenAt.isAfter(second.takenAt)
-          ? ItemComparison.backward(partAfter.get(), partBefore.get())
-          : ItemComparison.forward(partBefore.get(), partAfter.get());
+          ? ItemComparison.laterToEarlier(partAfter.get(), partBefore.get())
+          : ItemComparison.earlierToLater(partBefore.get(), partAfter.get());
     }
     if (!hasDefaults()) {
       return new ItemComparison(List.of(), false);
@@ -113,6 +113,6 @@ final class DifferingItem {
     JsonObject oldFields = partBefore.map(ItemPart::fields).orElse(Json.of());
     JsonObject newFields = partAfter.map(ItemPart::fields).orElse(Json.of());
     return new ItemComparison(
-        leadingPart().type().fieldRules().changesBetween(oldFields, newFields), false);
+        identifyingPart().type().fieldRules().changesBetween(oldFields, newFields), false);
   }
 }

@@ -20,9 +20,9 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  * expires, so its record is the same in both.
  */
 final class ExpiredSecrets {
-  private final ComparedSnapshot before;
-  private final ComparedSnapshot after;
-  private final Scope scope;
+  private final SnapshotCursor before;
+  private final SnapshotCursor after;
+  private final DiffScope scope;
   private final List<String> metadataPrefixes = new ArrayList<>();
 
   /**
@@ -31,7 +31,7 @@ final class ExpiredSecrets {
    */
   private final Map<String, byte[]> expiringMetadata = new ConcurrentHashMap<>();
 
-  ExpiredSecrets(ComparedSnapshot before, ComparedSnapshot after, Scope scope) throws IOException {
+  ExpiredSecrets(SnapshotCursor before, SnapshotCursor after, DiffScope scope) throws IOException {
     this.before = before;
     this.after = after;
     this.scope = scope;

@@ -20,7 +20,7 @@ import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.OidcClients;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
-import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 
 /**
  * Collects the item parts that differ between two snapshots, and combines them into one change per
@@ -37,8 +37,8 @@ final class ItemChangeCollector {
    */
   private final Map<String, Long> entryCountsByMount = new HashMap<>();
 
-  private final ComparedSnapshot before;
-  private final ComparedSnapshot after;
+  private final SnapshotCursor before;
+  private final SnapshotCursor after;
   private final Consumer<String> countRoutineChange;
   private final Map<String, DifferingItem> items = new LinkedHashMap<>();
   private final Map<String, Version> versions = new HashMap<>();
@@ -51,7 +51,7 @@ final class ItemChangeCollector {
   private record Version(ParsedStorageKey parsedKey, Kind kind) {}
 
   ItemChangeCollector(
-      ComparedSnapshot before, ComparedSnapshot after, Consumer<String> countRoutineChange) {
+      SnapshotCursor before, SnapshotCursor after, Consumer<String> countRoutineChange) {
     this.before = before;
     this.after = after;
     this.countRoutineChange = countRoutineChange;
@@ -83,21 +83,21 @@ final class ItemChangeCollector {
 
   private void keepFromFirst(ItemPart part) {
     DifferingItem item = register(part);
-    if (part.isMain()) {
+    if (part.isMainRecord()) {
       item.partBefore = Optional.of(part);
     }
   }
 
   private void keepFromSecond(ItemPart part) {
     DifferingItem item = register(part);
-    if (part.isMain()) {
+    if (part.isMainRecord()) {
       item.partAfter = Optional.of(part);
     }
   }
 
   private DifferingItem register(ItemPart part) {
     part.secretIdPrefix().ifPresent(secretIdCounts::addChangedRole);
-    if (part.type().form() == Form.IDENTITIES) {
+    if (part.type().form() == RecordFormat.IDENTITIES) {
       Json.text(part.fields(), "name")
           .ifPresent(name -> identityNames.putIfAbsent(part.id(), name));
     }
@@ -119,7 +119,7 @@ final class ItemChangeCollector {
    * Counts a secret ID that only one snapshot has. See {@link
    * SecretIdCounts#countAndCheckDestroyed}.
    */
-  boolean countSecretIdAndCheckDestroyed(ParsedStorageKey parsedKey, ComparedSnapshot side)
+  boolean countSecretIdAndCheckDestroyed(ParsedStorageKey parsedKey, SnapshotCursor side)
       throws IOException {
     return secretIdCounts.countAndCheckDestroyed(parsedKey, side);
   }
@@ -128,7 +128,7 @@ final class ItemChangeCollector {
    * Passes the changes within the scope to the receiver, and returns the number outside it. Call
    * this once, after all records were added.
    */
-  long emitChanges(Scope scope, Consumer<ChangedItem> receiver) throws IOException {
+  long emitChanges(DiffScope scope, Consumer<ChangedItem> receiver) throws IOException {
     // Complete the items first, because the description needs their final parts.
     Map<String, String> salts = readSalts();
     pairNamesakes();
@@ -157,7 +157,7 @@ final class ItemChangeCollector {
     return items.values().stream().flatMap(item -> partInSide.apply(item).stream()).toList();
   }
 
-  private long emitItems(ItemDescriber describer, Scope scope, Consumer<ChangedItem> receiver) {
+  private long emitItems(ItemDescriber describer, DiffScope scope, Consumer<ChangedItem> receiver) {
     Set<String> changedPaths = new HashSet<>();
     if (!scope.paths().isEmpty()) {
       items.values().forEach(item -> changedPaths.addAll(item.paths()));
@@ -174,7 +174,7 @@ final class ItemChangeCollector {
         receiver.accept(
             new ChangedItem(
                 change.get(),
-                item.leadingPart().parsedKey(),
+                item.identifyingPart().parsedKey(),
                 ids,
                 item.paths(),
                 item.policyTexts()));
@@ -186,7 +186,7 @@ final class ItemChangeCollector {
   }
 
   private long emitStrayVersions(
-      Map<String, String> salts, Scope scope, Consumer<ChangedItem> receiver) {
+      Map<String, String> salts, DiffScope scope, Consumer<ChangedItem> receiver) {
     long outOfScopeCount = 0;
     for (Version strayVersion : strayVersions(salts)) {
       String path = strayVersion.parsedKey().path();
@@ -204,16 +204,17 @@ final class ItemChangeCollector {
   private void pairNamesakes() {
     Map<String, DifferingItem> deletedByName = new HashMap<>();
     for (DifferingItem item : items.values()) {
-      if (item.partAfter.isEmpty() && item.leadingPart().type().form().isStoredById()) {
+      if (item.partAfter.isEmpty() && item.identifyingPart().type().form().isStoredById()) {
         item.partBefore.ifPresent(old -> deletedByName.put(old.nameKey(), item));
       }
     }
     for (DifferingItem addedItem : List.copyOf(items.values())) {
-      if (addedItem.partBefore.isEmpty() && addedItem.leadingPart().type().form().isStoredById()) {
-        DifferingItem original = deletedByName.remove(addedItem.leadingPart().nameKey());
+      if (addedItem.partBefore.isEmpty()
+          && addedItem.identifyingPart().type().form().isStoredById()) {
+        DifferingItem original = deletedByName.remove(addedItem.identifyingPart().nameKey());
         if (original != null) {
           original.partAfter = addedItem.partAfter;
-          items.remove(addedItem.leadingPart().id());
+          items.remove(addedItem.identifyingPart().id());
         }
       }
     }
@@ -227,10 +228,10 @@ final class ItemChangeCollector {
     Set<String> reusedMountPaths = new HashSet<>();
     Set<String> paths = new HashSet<>();
     for (DifferingItem item : items.values()) {
-      boolean isMount = item.leadingPart().type().form() == Form.MOUNTS;
+      boolean isMount = item.identifyingPart().type().form() == RecordFormat.MOUNTS;
       boolean isInOneSnapshot = item.presentMainParts().count() == 1;
-      if (isMount && isInOneSnapshot && !paths.add(item.leadingPart().path())) {
-        reusedMountPaths.add(item.leadingPart().path());
+      if (isMount && isInOneSnapshot && !paths.add(item.identifyingPart().path())) {
+        reusedMountPaths.add(item.identifyingPart().path());
       }
     }
     return reusedMountPaths;
@@ -248,10 +249,10 @@ final class ItemChangeCollector {
   }
 
   private static void addMissingSalts(
-      Map<String, String> salts, ComparedSnapshot side, List<ItemPart> parts) throws IOException {
+      Map<String, String> salts, SnapshotCursor side, List<ItemPart> parts) throws IOException {
     Set<String> keys =
         parts.stream()
-            .filter(part -> part.type().form() == Form.KV_METADATA)
+            .filter(part -> part.type().form() == RecordFormat.KV_METADATA)
             .map(ItemPart::saltKey)
             .filter(key -> !salts.containsKey(key))
             .collect(Collectors.toSet());
@@ -289,12 +290,13 @@ final class ItemChangeCollector {
     Set<String> prefixesToSearch = new TreeSet<>(secretIdCounts.rolePrefixesToSearch());
     Set<String> memberIds = new HashSet<>();
     for (DifferingItem item : items.values()) {
-      if (item.leadingPart().type().form() == Form.IDENTITIES) {
+      if (item.identifyingPart().type().form() == RecordFormat.IDENTITIES) {
         for (FieldChange field : item.compareFields(before, after).fieldChanges()) {
           if (ID_LIST_FIELDS.contains(field.name())) {
             memberIds.addAll(field.removed());
             memberIds.addAll(field.added());
-            prefixesToSearch.add(item.leadingPart().parsedKey().mountStoragePrefix() + "packer/");
+            prefixesToSearch.add(
+                item.identifyingPart().parsedKey().mountStoragePrefix() + "packer/");
           }
         }
       }
@@ -325,7 +327,7 @@ final class ItemChangeCollector {
     Set<String> keysOfChangedSecrets = new HashSet<>();
     for (DifferingItem item : items.values()) {
       item.presentMainParts()
-          .filter(part -> part.type().form() == Form.KV_METADATA)
+          .filter(part -> part.type().form() == RecordFormat.KV_METADATA)
           .flatMap(part -> part.versionKeys(salts.getOrDefault(part.saltKey(), "")).stream())
           .filter(versions::containsKey)
           .forEach(keysOfChangedSecrets::add);
@@ -341,7 +343,7 @@ final class ItemChangeCollector {
    * that path.
    */
   private boolean isSelectedThroughMovedMount(
-      Scope scope, DifferingItem item, Set<String> changedPaths) {
+      DiffScope scope, DifferingItem item, Set<String> changedPaths) {
     return item.partBefore
         .filter(_ -> item.partAfter.isEmpty())
         .flatMap(old -> after.correspondingPath(old.parsedKey(), old.path()))
@@ -349,8 +351,9 @@ final class ItemChangeCollector {
         .isPresent();
   }
 
-  private static boolean isInScope(Scope scope, DifferingItem item, Change change) {
-    if (item.leadingPart().type().form() == Form.MOUNTS && change.kind() == Kind.CHANGED) {
+  private static boolean isInScope(DiffScope scope, DifferingItem item, Change change) {
+    if (item.identifyingPart().type().form() == RecordFormat.MOUNTS
+        && change.kind() == Kind.CHANGED) {
       return item.presentMainParts().anyMatch(part -> scope.overlaps(part.path()));
     }
     return item.paths().stream().anyMatch(scope::contains);

@@ -12,7 +12,7 @@ import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.recovery.snapshot.items.ItemComparison;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
-import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 
 /**
  * Describes the change of one item, or counts it as routine work.
@@ -25,8 +25,8 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
  * @param reusedMountPaths the paths at which a mount was disabled, and another one enabled
  */
 record ItemDescriber(
-    ComparedSnapshot before,
-    ComparedSnapshot after,
+    SnapshotCursor before,
+    SnapshotCursor after,
     Consumer<String> countRoutineChange,
     SecretIdCounts secretIdCounts,
     Map<String, String> identityNames,
@@ -35,17 +35,17 @@ record ItemDescriber(
     Set<String> reusedMountPaths) {
 
   /** Returns the item's change, or empty if it isn't worth listing. */
-  Optional<Change> describe(DifferingItem item, Scope scope) {
-    ItemPart part = item.leadingPart();
+  Optional<Change> describe(DifferingItem item, DiffScope scope) {
+    ItemPart part = item.identifyingPart();
     String path = scope.relativize(part.path());
-    if (!part.isMain()) {
+    if (!part.isMainRecord()) {
       // Only a secondary record of the item changed, such as the older versions of a transit key.
       FieldChange secondaryRecordChange =
           FieldChange.of(part.parsedKey().relativeKey().replaceFirst("(?s)/.*", ""), true);
       return Optional.of(Change.of(Kind.CHANGED, path, Subject.ITEM, secondaryRecordChange));
     }
     Kind kind = item.kind();
-    if (part.type().form() == Form.TUNING && kind != Kind.CHANGED) {
+    if (part.type().form() == RecordFormat.TUNING && kind != Kind.CHANGED) {
       return Optional.empty(); // The mount has its own change.
     }
     Optional<String> routineWork = routineWorkOf(part, kind);
@@ -102,7 +102,7 @@ record ItemDescriber(
   }
 
   private static boolean isMount(ItemPart part) {
-    return part.type().form() == Form.MOUNTS;
+    return part.type().form() == RecordFormat.MOUNTS;
   }
 
   private static boolean isRevocation(ItemPart part) {
@@ -122,7 +122,7 @@ record ItemDescriber(
 
   private ItemComparison compare(DifferingItem item) {
     if (item.wasUpgradedToKvV2()) {
-      String upgradedHash = upgradedValueHashes.get(item.leadingPart().id());
+      String upgradedHash = upgradedValueHashes.get(item.identifyingPart().id());
       boolean isSame =
           item.presentMainParts()
               .flatMap(part -> Json.text(part.fields(), ItemPart.CONTENT_HASH_FIELD).stream())

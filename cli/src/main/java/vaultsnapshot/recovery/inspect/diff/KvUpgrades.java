@@ -27,7 +27,7 @@ final class KvUpgrades {
   }
 
   static boolean isVersioned(ItemPart secret) {
-    return secret.type().form() == RecordType.Form.KV_METADATA;
+    return secret.type().form() == RecordType.RecordFormat.KV_METADATA;
   }
 
   /**

@@ -15,14 +15,14 @@ import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
  * name its role, so a role is identified by the storage prefix of its secret IDs.
  */
 final class SecretIdCounts {
-  private final ComparedSnapshot before;
-  private final ComparedSnapshot after;
+  private final SnapshotCursor before;
+  private final SnapshotCursor after;
   private final Set<String> prefixesOfChangedRoles = new HashSet<>();
   private final Map<String, Long> addedOrDeletedCounts = new HashMap<>();
   private final Map<String, Long> destroyedCounts = new HashMap<>();
   private final Set<String> rolePrefixesToSearch = new HashSet<>();
 
-  SecretIdCounts(ComparedSnapshot before, ComparedSnapshot after) {
+  SecretIdCounts(SnapshotCursor before, SnapshotCursor after) {
     this.before = before;
     this.after = after;
   }
@@ -39,7 +39,7 @@ final class SecretIdCounts {
    * @return true if someone destroyed the secret ID; false if it is new, or may have expired or
    *     been used up, which is routine
    */
-  boolean countAndCheckDestroyed(ParsedStorageKey parsedKey, ComparedSnapshot side)
+  boolean countAndCheckDestroyed(ParsedStorageKey parsedKey, SnapshotCursor side)
       throws IOException {
     String prefix = parsedKey.secretIdPrefix();
     boolean hasRoleChanged = prefixesOfChangedRoles.contains(prefix);

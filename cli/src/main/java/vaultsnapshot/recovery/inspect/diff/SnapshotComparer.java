@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
-import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
 /** Reads two snapshots side by side, and classifies each record that differs. */
@@ -29,9 +29,9 @@ final class SnapshotComparer {
   static final String SECRET_IDS_CATEGORY = "secret IDs";
   private static final String QUOTAS_PREFIX = "sys/quotas/";
 
-  private final ComparedSnapshot before;
-  private final ComparedSnapshot after;
-  private final Scope scope;
+  private final SnapshotCursor before;
+  private final SnapshotCursor after;
+  private final DiffScope scope;
   private final Map<String, Long> routineChangeCounts = new TreeMap<>();
   private final ItemChangeCollector itemCollector;
   private final Map<String, Long> lockedNamespaceCounts = new HashMap<>();
@@ -41,7 +41,7 @@ final class SnapshotComparer {
   private boolean wasRekeyed;
   private boolean wasPaused;
 
-  SnapshotComparer(ComparedSnapshot before, ComparedSnapshot after, Scope scope) {
+  SnapshotComparer(SnapshotCursor before, SnapshotCursor after, DiffScope scope) {
     this.before = before;
     this.after = after;
     this.scope = scope;
@@ -57,7 +57,7 @@ final class SnapshotComparer {
               && after.hasRecord()
               && Arrays.equals(before.reader.serializedEntry(), after.reader.serializedEntry());
       int order = areIdentical ? 0 : before.compareKey(after);
-      ComparedSnapshot side = order <= 0 ? before : after;
+      SnapshotCursor side = order <= 0 ? before : after;
       if (areIdentical) {
         before.reader.archive().skipIdenticalEntries(after.reader.archive());
       } else {
@@ -75,13 +75,13 @@ final class SnapshotComparer {
    *
    * @param side the snapshot that has the record; the first snapshot if both do
    */
-  private void compare(ComparedSnapshot side, boolean inBoth) throws IOException {
+  private void compare(SnapshotCursor side, boolean inBoth) throws IOException {
     ParsedStorageKey parsedKey = side.parsedKey();
-    Form form = parsedKey.type().form();
-    ComparedSnapshot otherSide = side.equals(before) ? after : before;
+    RecordFormat form = parsedKey.type().form();
+    SnapshotCursor otherSide = side.equals(before) ? after : before;
     if (side.equals(after)) {
       newTokenCount += parsedKey.isToken() ? 1 : 0;
-      newSecretIdCount += form == Form.SECRET_ID ? 1 : 0;
+      newSecretIdCount += form == RecordFormat.SECRET_ID ? 1 : 0;
     }
     // sys/quotas/config sorts before the quotas, so a pause is detected before they are compared.
     if (parsedKey.storageKey().equals(QUOTAS_PREFIX + "config")) {
@@ -89,11 +89,12 @@ final class SnapshotComparer {
     }
     if (wasPaused && parsedKey.storageKey().startsWith(QUOTAS_PREFIX)) {
       countRoutineChange("rate limit quotas");
-    } else if (form == Form.NOISE) {
+    } else if (form == RecordFormat.NOISE) {
       countRoutineChange(parsedKey.type().pathTemplate());
     } else if (side.equals(before) && isCaBundleRenamedToBak(parsedKey)) {
       countRoutineChange(ItemTable.BOOKKEEPING_CATEGORY);
-    } else if (form == Form.LOCKED || (inBoth && after.parsedKey().type().form() == Form.LOCKED)) {
+    } else if (form == RecordFormat.LOCKED
+        || (inBoth && after.parsedKey().type().form() == RecordFormat.LOCKED)) {
       lockedNamespaceCounts.merge(parsedKey.namespace(), 1L, Long::sum);
     } else if (side.keyParser.hasUserMount(parsedKey.mountStoragePrefix())
         && !otherSide.keyParser.hasUserMount(parsedKey.mountStoragePrefix())
@@ -117,16 +118,16 @@ final class SnapshotComparer {
     return parsedKey.relativeKey().equals("config/ca_bundle")
         && after.hasRecord()
         && after.reader.key().equals(parsedKey.storageKey() + ".bak")
-        && after.parsedKey().type().form() == Form.NOISE;
+        && after.parsedKey().type().form() == RecordFormat.NOISE;
   }
 
-  private static boolean isPaused(ComparedSnapshot side) throws IOException {
+  private static boolean isPaused(SnapshotCursor side) throws IOException {
     return Json.parseObject(new String(side.readContent(), UTF_8))
         .filter(ClientPause::showsPause)
         .isPresent();
   }
 
-  private void compareContent(ParsedStorageKey parsedKey, ComparedSnapshot side, boolean inBoth)
+  private void compareContent(ParsedStorageKey parsedKey, SnapshotCursor side, boolean inBoth)
       throws IOException {
     boolean isAdded = side.equals(after);
     switch (parsedKey.type().form()) {
@@ -163,7 +164,7 @@ final class SnapshotComparer {
    * Returns the term (version number) of the newest barrier encryption key. It is in the first four
    * bytes of the cluster's encrypted copy of its root key.
    */
-  private static int newestTerm(ComparedSnapshot side) {
+  private static int newestTerm(SnapshotCursor side) {
     Map<String, byte[]> coreEntries = side.snapshot.coreEntries();
     byte[] encryptedRootKey =
         coreEntries.getOrDefault("core/root-key", coreEntries.get("core/master"));
@@ -200,7 +201,7 @@ final class SnapshotComparer {
       }
     }
     UnreadableItems unreadableItems =
-        new UnreadableItems(before.snapshot, List.of(KnownDamage.hiddenByView(after.snapshot)));
+        new UnreadableItems(before.snapshot, List.of(KnownDamage.hiddenIn(after.snapshot)));
     removeUnreadable(changes, unreadableItems);
     // Sort by path. If something was deleted and created again, the deletion comes first.
     changes.sort(
@@ -231,12 +232,12 @@ final class SnapshotComparer {
    */
   private void removeUnreadable(List<ChangedItem> changes, UnreadableItems unreadableItems)
       throws IOException {
-    KnownDamage damageBefore = KnownDamage.hiddenByView(before.snapshot);
+    KnownDamage damageBefore = KnownDamage.hiddenIn(before.snapshot);
     UnreadableItems unreadableByLaterPaths =
         new UnreadableItems(after.snapshot, List.of(damageBefore));
     changes.removeIf(item ->
         !item.change().isMount()
-            && item.parsedKey().type().form() != Form.TUNING
+            && item.parsedKey().type().form() != RecordFormat.TUNING
             && item.paths().stream()
                 .anyMatch(
                     path -> unreadableItems.covers(path) || unreadableByLaterPaths.covers(path)));
@@ -245,11 +246,11 @@ final class SnapshotComparer {
     Set<String> damagedMountPrefixes =
         Stream.concat(
                 damageBefore.records().stream(),
-                KnownDamage.hiddenByView(after.snapshot).records().stream())
+                KnownDamage.hiddenIn(after.snapshot).records().stream())
             .map(record -> before.keyParser.parse(record.key()).mountStoragePrefix())
             .collect(Collectors.toSet());
     changes.removeIf(item ->
-        item.parsedKey().type().form() == Form.KV_VERSION
+        item.parsedKey().type().form() == RecordFormat.KV_VERSION
             && damagedMountPrefixes.contains(item.parsedKey().mountStoragePrefix()));
   }
 }

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.recover.model.Selection;
-import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
@@ -54,7 +54,7 @@ public final class ApiItemSource {
     this.selection = selection;
     this.recordAndTestPath = recordAndTestPath;
     this.isLeftOut = isLeftOut;
-    this.hasOtherTarget = selection.paths().stream().anyMatch(WantedPath::hasOtherTarget);
+    this.hasOtherTarget = selection.paths().stream().anyMatch(RequestedPath::hasOtherTargetPath);
   }
 
   public Namespace namespace() {
@@ -109,8 +109,8 @@ public final class ApiItemSource {
   /** Returns the path that an item is written to, relative to the mount in the running cluster. */
   public String targetOf(String name) {
     String path = mount.pathText() + name;
-    List<WantedPath> wantedPaths = selection.pathsSelecting(path);
-    if (wantedPaths.isEmpty() || !wantedPaths.getFirst().hasOtherTarget()) {
+    List<RequestedPath> wantedPaths = selection.pathsSelecting(path);
+    if (wantedPaths.isEmpty() || !wantedPaths.getFirst().hasOtherTargetPath()) {
       return name;
     }
     return wantedPaths.getFirst().targetOf(path).substring(liveMount.fullPath().length());

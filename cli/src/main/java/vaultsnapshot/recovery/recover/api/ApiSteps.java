@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.apply.Phase;
-import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.StepWriter;
+import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -112,7 +112,7 @@ public final class ApiSteps {
     for (Map.Entry<String, Policy> policy : policies.entrySet()) {
       PlannedChange change = pendingItems.remove(policy.getKey());
       if (change != null) {
-        Probe probe =
+        WriteProbe probe =
             new ComparedItem(
                 draft.differenceOf(policy.getKey()), policy.getValue().compare(), false);
         steps.addAll(

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
-import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.StepWriter;
+import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.FieldDiff;
@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /** An item that is written only if it still differs from the snapshot as it did in the plan. */
-final class ComparedItem implements Probe {
+final class ComparedItem implements WriteProbe {
   private final Difference plannedDifference;
   private final Task<LiveComparison> comparer;
   private final boolean isInNewEngine;
@@ -63,7 +63,7 @@ final class ComparedItem implements Probe {
       // drop the omissions that the last comparison reports for it.
       List<Note> notes =
           new ArrayList<>(
-              lastDifference.marks().contains(Difference.Mark.CREATED_AGAIN)
+              lastDifference.marks().contains(Difference.Mark.RECREATED)
                   ? List.of()
                   : lastDifference.omissions());
       notes.removeAll(plannedDifference.omissions());

@@ -11,8 +11,8 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.apply.Phase;
-import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.StepWriter;
+import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -95,12 +95,12 @@ final class MissingEngine {
     return !isEnabled && writer.failRestIfBlockedBy(pathInPlan.orElseThrow());
   }
 
-  private Probe.ItemState readState() throws IOException, InterruptedException {
+  private WriteProbe.ItemState readState() throws IOException, InterruptedException {
     if (!isMounted()) {
-      return new Probe.Pending(this::enable);
+      return new WriteProbe.Pending(this::enable);
     }
     if (!mayHaveEnabled) {
-      return Probe.CHANGED;
+      return WriteProbe.CHANGED;
     }
     // A new KV v2 engine refuses all requests for a moment, so wait until it responds.
     if (liveMount.isVersioned()
@@ -110,7 +110,7 @@ final class MissingEngine {
       // error message.
       liveMount.read("config");
     }
-    return Probe.DONE;
+    return WriteProbe.DONE;
   }
 
   /**

@@ -16,16 +16,16 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.LiveComparison;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.recover.model.PlanDraft;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.recover.model.Selection;
-import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -47,7 +47,7 @@ final class MountItemPlanner {
   private final RecoverComparedPaths comparedPaths;
   private final NamespacedMount mount;
   private final LiveMount liveMount;
-  private final ApiKind kind;
+  private final ApiMountKind kind;
   private final Selection selection;
   private final ApiItemSource source;
   private final ApiItems items;
@@ -84,7 +84,7 @@ final class MountItemPlanner {
       RecoverComparedPaths comparedPaths,
       NamespacedMount mount,
       LiveMount liveMount,
-      List<WantedPath> paths)
+      List<RequestedPath> paths)
       throws IOException, InterruptedException {
     this.request = request;
     this.draft = draft;
@@ -92,7 +92,7 @@ final class MountItemPlanner {
     this.comparedPaths = comparedPaths;
     this.mount = mount;
     this.liveMount = liveMount;
-    this.kind = ApiKind.of(mount.entry()).orElseThrow();
+    this.kind = ApiMountKind.of(mount.entry()).orElseThrow();
     this.selection = request.selection().withPaths(paths);
     this.source =
         new ApiItemSource(
@@ -140,10 +140,10 @@ final class MountItemPlanner {
     if (!draft.matches().recordAndTestSelected(selection, path)) {
       return false;
     }
-    if (kind == ApiKind.IDENTITY) {
+    if (kind == ApiMountKind.IDENTITY) {
       identityPaths.add(path);
     }
-    boolean hasOtherPlanner = kind == ApiKind.IDENTITY || draft.isAssignedToPause(path);
+    boolean hasOtherPlanner = kind == ApiMountKind.IDENTITY || draft.isAssignedToPause(path);
     if (hasOtherPlanner) {
       draft.matches().markFound(selection, path);
     }
@@ -207,7 +207,7 @@ final class MountItemPlanner {
     if (!draft.writes(key)) {
       return;
     }
-    if (kind == ApiKind.SYSTEM && Policies.isPolicy(mount.namespace(), new FullPath(key))) {
+    if (kind == ApiMountKind.SYSTEM && Policies.isPolicy(mount.namespace(), new FullPath(key))) {
       steps.addPolicy(mount.namespace(), key, reader.comparisonTaskFor(item));
     } else {
       writtenKeys.add(key);
@@ -269,7 +269,7 @@ final class MountItemPlanner {
 
   /** Returns a skip for each item under a requested prefix that the API can't compare. */
   private List<Skip> findUncomparedItems() throws IOException, InterruptedException {
-    if (kind == ApiKind.KV || selection.paths().stream().noneMatch(WantedPath::isPrefix)) {
+    if (kind == ApiMountKind.KV || selection.paths().stream().noneMatch(RequestedPath::isPrefix)) {
       return List.of();
     }
     // Search a lost engine too, so that an exclusion of such an item counts as used.
@@ -279,20 +279,21 @@ final class MountItemPlanner {
       return List.of();
     }
     return paths.stream()
-        .map(path -> omissionAt(new FullPath(path), IntendedOmission.UNCOMPARED.note()))
+        .map(path -> omissionAt(new FullPath(path), OmissionReason.UNCOMPARED.note()))
         .toList();
   }
 
   private void addStep(List<ApiItem> settings) {
     List<String> settingKeys = settings.stream().map(reader::keyOf).toList();
-    Predicate<String> isSecret = key -> kind == ApiKind.KV && !settingKeys.contains(key);
+    Predicate<String> isSecret = key -> kind == ApiMountKind.KV && !settingKeys.contains(key);
     List<String> issuerKeys =
         writtenKeys.stream()
-            .filter(key -> kind == ApiKind.PKI && key.startsWith(liveMount.fullPath() + "issuer/"))
+            .filter(
+                key -> kind == ApiMountKind.PKI && key.startsWith(liveMount.fullPath() + "issuer/"))
             .toList();
     steps.add(
         new ApiSteps.ItemGroup(
-            kind == ApiKind.SYSTEM ? Phase.SYSTEM : Phase.DATA,
+            kind == ApiMountKind.SYSTEM ? Phase.SYSTEM : Phase.DATA,
             liveMount.api().namespace(),
             writtenKeys,
             isSecret,
@@ -300,13 +301,13 @@ final class MountItemPlanner {
   }
 
   /** Returns the requested paths that {@link #plan} didn't find, each with the reasons. */
-  Map<WantedPath, List<Note>> explainAbsentPaths() throws IOException {
-    List<WantedPath> absentPaths =
+  Map<RequestedPath, List<Note>> explainAbsentPaths() throws IOException {
+    List<RequestedPath> absentPaths =
         selection.paths().stream().filter(path -> !draft.matches().isFound(path)).toList();
     Map<String, Note> reasons =
         items.explainAbsence(absentPaths.stream().map(this::nameOf).toList());
-    Map<WantedPath, List<Note>> reasonsByPath = new LinkedHashMap<>();
-    for (WantedPath path : absentPaths) {
+    Map<RequestedPath, List<Note>> reasonsByPath = new LinkedHashMap<>();
+    for (RequestedPath path : absentPaths) {
       Note reason = reasons.get(nameOf(path));
       if (reason == null && draft.matches().lacksTrailingSlash(path)) {
         throw missingSlashError(path);
@@ -317,10 +318,10 @@ final class MountItemPlanner {
     return reasonsByPath;
   }
 
-  private ExplainedException missingSlashError(WantedPath path) {
+  private ExplainedException missingSlashError(RequestedPath path) {
     // Users may type sys/mounts/PATH or sys/auth/PATH to mean a mount, but the only item under
     // those paths is the mount's tune settings. Point them to the mount's own path.
-    if (kind == ApiKind.SYSTEM && nameOf(path).matches("(mounts|auth)/.+")) {
+    if (kind == ApiMountKind.SYSTEM && nameOf(path).matches("(mounts|auth)/.+")) {
       String mountPath = mount.namespacePrefix() + nameOf(path).replaceFirst("^mounts/", "") + "/";
       return new ExplainedException(
           "A mount can't be recovered by its sys/ path. To recover this mount, use its own path: "
@@ -353,7 +354,7 @@ final class MountItemPlanner {
     return new FullPath(liveMount.fullPath());
   }
 
-  private String nameOf(WantedPath path) {
+  private String nameOf(RequestedPath path) {
     return path.path().substring(mount.pathText().length());
   }
 

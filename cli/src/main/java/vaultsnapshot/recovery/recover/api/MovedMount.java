@@ -46,14 +46,14 @@ final class MovedMount {
     if (request.allowsOverwrite() && hasIssuedOperatorToken(liveMount)) {
       return LiveComparison.withoutWrite(
           Difference.of(
-              State.FINAL,
+              State.WONT_WRITE,
               List.of(
                   ItemProblem.TOKEN_LOSES_MOUNT.noteAbout(currentPath),
                   ItemProblem.NEEDS_OTHER_TOKEN.note())));
     }
     return new LiveComparison(
         Difference.of(
-                State.LOSES_VALUE,
+                State.WOULD_DESTROY_VALUE,
                 List.of(
                     SideEffect.MOVES_MOUNT.noteAbout(currentPath),
                     SideEffect.REVOKES_LEASES.note()))

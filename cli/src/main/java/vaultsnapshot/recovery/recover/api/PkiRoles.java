@@ -62,7 +62,7 @@ final class PkiRoles {
       return new LiveComparison(authorities.differenceIfMissing(issuerRef), write);
     }
     if (liveIssuerRef.isEmpty()
-        && authorities.differenceIfMissing(issuerRef).state() == State.FINAL) {
+        && authorities.differenceIfMissing(issuerRef).state() == State.WONT_WRITE) {
       return LiveComparison.withoutWrite(authorities.differenceIfMissing(issuerRef));
     }
     return new LiveComparison(PkiComparer.differenceOfRole(currentRole.get(), wantedRole), write);

@@ -7,17 +7,17 @@ import java.util.Optional;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.PlannedRun;
-import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.plan.ComparedPaths;
+import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.RunResult;
@@ -118,7 +118,7 @@ public final class PlannedLiveVersion implements PlannedRun<PlannedLiveVersion> 
           decision.willMatchSnapshot() ? 1 : 0);
     }
     ComparedItem item = new ComparedItem(difference, comparisonTask, /* isInNewEngine= */ false);
-    Probe probe =
+    WriteProbe probe =
         () -> {
           engine.requireUnchanged();
           KvVersionLimits.requireAsPlanned(engine, config);
@@ -151,7 +151,7 @@ public final class PlannedLiveVersion implements PlannedRun<PlannedLiveVersion> 
   }
 
   @Override
-  public PlannedLiveVersion replanWithout(PathsLeftOut paths) {
+  public PlannedLiveVersion replanWithout(DroppedPaths paths) {
     return paths.contains(secretReader.path())
         ? new PlannedLiveVersion(request, secretReader, List.of(), List.of(), 0)
         : this;
@@ -168,10 +168,10 @@ public final class PlannedLiveVersion implements PlannedRun<PlannedLiveVersion> 
   }
 
   @Override
-  public void deleteClusterSnapshot() {}
+  public void deleteTemporarySnapshot() {}
 
   @Override
-  public RunResult conclude(RunResult writeResult) {
+  public RunResult finalResult(RunResult writeResult) {
     return writeResult;
   }
 }

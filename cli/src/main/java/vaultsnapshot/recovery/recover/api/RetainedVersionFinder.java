@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
-import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.RetainedVersion;
 
@@ -23,14 +23,14 @@ public final class RetainedVersionFinder {
    */
   public static Optional<RetainedVersion> find(RecoveryRequest request, Instant time)
       throws IOException, InterruptedException {
-    List<WantedPath> paths = request.selection().paths();
-    WantedPath wantedPath = paths.getFirst();
+    List<RequestedPath> paths = request.selection().paths();
+    RequestedPath wantedPath = paths.getFirst();
     if (request.allows(RecoveryRequest.RecoverOption.WHOLE)
         || request.allowsOverwrite()
         || paths.size() > 1
         || !request.selection().exclusions().isEmpty()
         || wantedPath.isPrefix()
-        || wantedPath.hasOtherTarget()) {
+        || wantedPath.hasOtherTargetPath()) {
       return Optional.empty();
     }
     String path = request.displayPath(wantedPath.path());

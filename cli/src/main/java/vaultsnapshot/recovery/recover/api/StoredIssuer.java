@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.products.StoredFields;
 import vaultsnapshot.recovery.write.api.JsonItem;
@@ -161,10 +161,9 @@ record StoredIssuer(
     if (usage.orElse(0L) >= 2L * Collections.max(USAGE_NAMES.keySet())) {
       lostFields.add("usage");
     }
-    List<Note> notes =
-        new ArrayList<>(IntendedOmission.UNSUPPORTED_FIELDS.noteListIfAny(lostFields));
+    List<Note> notes = new ArrayList<>(OmissionReason.UNSUPPORTED_FIELDS.noteListIfAny(lostFields));
     if (notAfter.isPresent() && notAfterBehavior(forOpenBao).isEmpty()) {
-      notes.add(IntendedOmission.UNSUPPORTED_RESTRICTION.note("leaf_not_after_behavior"));
+      notes.add(OmissionReason.UNSUPPORTED_RESTRICTION.note("leaf_not_after_behavior"));
     }
     return notes;
   }

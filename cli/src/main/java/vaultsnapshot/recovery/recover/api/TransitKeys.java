@@ -4,8 +4,8 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
-import vaultsnapshot.recovery.compare.Dependencies;
 import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.compare.ItemDependencies;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.plan.ItemProblem;
@@ -60,7 +60,7 @@ final class TransitKeys implements ApiItems {
                   ItemProblem.DIFFERENT_KEY.note(ItemProblem.IN_OTHER_MOUNT)));
     }
     Set<String> dependencies =
-        Dependencies.externalKeyPathsOf(source.mount, TransitComparer.policyOf(backup));
+        ItemDependencies.externalKeyPathsOf(source.mount, TransitComparer.policyOf(backup));
     return new LiveComparison(
         key.difference(), ReferenceChange.NONE.withDependencies(dependencies), key.write());
   }

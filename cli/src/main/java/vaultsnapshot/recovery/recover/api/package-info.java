@@ -1,6 +1,6 @@
 /**
  * Compares and writes the kinds of items that Vault's API can bring back while clients go on
- * working. {@code ApiKind} lists them, and {@code ApiPlanner} plans the items of one mount.
+ * working. {@code ApiMountKind} lists them, and {@code ApiPlanner} plans the items of one mount.
  */
 @NullMarked
 package vaultsnapshot.recovery.recover.api;

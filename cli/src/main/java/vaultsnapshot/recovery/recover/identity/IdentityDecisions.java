@@ -20,10 +20,10 @@ import vaultsnapshot.recovery.compare.IdScanner;
 import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.merge.UnrevertedChange;
 import vaultsnapshot.recovery.merge.WantedWrite;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.identity.IdentityPlanner.Outcome;
 import vaultsnapshot.recovery.recover.model.Decision;
@@ -171,7 +171,7 @@ final class IdentityDecisions {
     boolean replacesCurrent =
         request.allowsOverwrite()
             && (findCurrent(original).isPresent() || outcome.replacesNamesakeOf(original));
-    State state = replacesCurrent ? State.LOSES_VALUE : State.MISSING;
+    State state = replacesCurrent ? State.WOULD_DESTROY_VALUE : State.MISSING;
     return new IdentityWriteDescriber(mountPath, differences, outcome)
         .describe(original, writes, state);
   }
@@ -180,7 +180,7 @@ final class IdentityDecisions {
     List<WantedWrite.EntityOrGroup> writes =
         overwriteWrites.getOrDefault(overwriteOutcome.merged().idAfterMerge(original), List.of());
     return new IdentityWriteDescriber(mountPath, differences, overwriteOutcome)
-        .describe(original, writes, State.LOSES_VALUE);
+        .describe(original, writes, State.WOULD_DESTROY_VALUE);
   }
 
   private Collection<List<WantedWrite.EntityOrGroup>> overwriteWritesExcept(
@@ -250,10 +250,10 @@ final class IdentityDecisions {
     }
     List<Note> omissions = new ArrayList<>();
     if (leavesOutMfaSecrets(original)) {
-      omissions.add(IntendedOmission.MFA_SECRETS.note());
+      omissions.add(OmissionReason.MFA_SECRETS.note());
     }
     if (leavesOutAliasIds(original)) {
-      omissions.add(IntendedOmission.ALIAS_IDS.note());
+      omissions.add(OmissionReason.ALIAS_IDS.note());
     }
     return difference.withOmissions(omissions);
   }
@@ -262,13 +262,12 @@ final class IdentityDecisions {
   private Difference withRecreatedIdNote(Difference difference) {
     Difference recreatedDifference = difference.asRecreated();
     if (outcome.options().matchesByName()) {
-      return recreatedDifference.withOmissions(
-          List.of(IntendedOmission.ID_IN_OTHER_CLUSTER.note()));
+      return recreatedDifference.withOmissions(List.of(OmissionReason.ID_IN_OTHER_CLUSTER.note()));
     }
     Difference differenceWithNote =
-        recreatedDifference.withOmissions(List.of(IntendedOmission.ID_OF_COPY.note()));
+        recreatedDifference.withOmissions(List.of(OmissionReason.ID_OF_COPY.note()));
     return request.allowsOverwrite()
-        ? differenceWithNote.withMark(Mark.NEW_ID)
+        ? differenceWithNote.withMark(Mark.GETS_NEW_ID)
         : differenceWithNote;
   }
 
@@ -314,7 +313,7 @@ final class IdentityDecisions {
       }
     }
     return difference
-        .withRemarks(State.LOSES_VALUE, recreatedIdNotes)
+        .withRemarks(State.WOULD_DESTROY_VALUE, recreatedIdNotes)
         .withOmissions(omissions)
         .withProblems(problems);
   }
@@ -324,7 +323,7 @@ final class IdentityDecisions {
     return subgroupPaths == null
         ? difference
         : difference.withOmissions(
-            List.of(IntendedOmission.CYCLIC_SUBGROUPS.noteAbout(subgroupPaths)));
+            List.of(OmissionReason.CYCLIC_SUBGROUPS.noteAbout(subgroupPaths)));
   }
 
   private Difference describeConflict(Identity original, boolean isNamed) {
@@ -335,7 +334,7 @@ final class IdentityDecisions {
     // group still exists or was recreated, report the conflict as a difference, not as a failure.
     boolean isRecreated = conflict.reason() == MergeSkipReason.CREATED_AGAIN;
     boolean isOnlyDifference = !isNamed && !request.allowsOverwrite() && (exists || isRecreated);
-    State state = isOnlyDifference ? State.LOSES_VALUE : State.FINAL;
+    State state = isOnlyDifference ? State.WOULD_DESTROY_VALUE : State.WONT_WRITE;
     ItemProblem problem =
         switch (conflict.reason()) {
           case CREATED_AGAIN -> ItemProblem.IDENTITY_RECREATED;
@@ -345,7 +344,9 @@ final class IdentityDecisions {
         };
     Difference difference =
         Difference.of(state, List.of(problem.noteAbout(conflict.asNote().paths())));
-    return isRecreated && request.allowsOverwrite() ? difference.withMark(Mark.NEW_ID) : difference;
+    return isRecreated && request.allowsOverwrite()
+        ? difference.withMark(Mark.GETS_NEW_ID)
+        : difference;
   }
 
   private ReferenceChange referencesOf(List<WantedWrite.EntityOrGroup> writes) {

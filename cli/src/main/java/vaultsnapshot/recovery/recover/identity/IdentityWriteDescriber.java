@@ -51,7 +51,7 @@ record IdentityWriteDescriber(
       return difference.asRecreated();
     }
     boolean getsNewId = !keepsIds && writes.stream().anyMatch(IdentityRecords::needsPause);
-    return getsNewId ? difference.withMark(Mark.NEW_ID) : difference;
+    return getsNewId ? difference.withMark(Mark.GETS_NEW_ID) : difference;
   }
 
   /** Adds a write that keeps the original IDs, and that can delete an identity in the way. */

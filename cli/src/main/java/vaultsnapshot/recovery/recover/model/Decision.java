@@ -3,9 +3,9 @@ package vaultsnapshot.recovery.recover.model;
 import java.util.List;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.compare.Difference;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -19,7 +19,7 @@ public record Decision(Action action, Difference difference) {
     ADD,
     REPLACE,
     /** The item differs, but the user hasn't asked to replace it. */
-    KEEP,
+    KEEP_CURRENT,
     /**
      * The item needs no write. The decision's {@code Difference} can still list parts that aren't
      * recovered.
@@ -29,7 +29,7 @@ public record Decision(Action action, Difference difference) {
      * The item needs no write, but Vault is going to delete it, for example after {@code
      * delete_version_after}.
      */
-    EXPIRES,
+    LET_EXPIRE,
     /** The item can't be written. The remarks of the decision's {@code Difference} say why. */
     REFUSE
   }
@@ -41,36 +41,34 @@ public record Decision(Action action, Difference difference) {
    * @param isNamed whether the user selected the item by its own path, and not only by a prefix
    */
   public static Decision of(Difference difference, boolean isNamed, boolean mayOverwrite) {
-    if (difference.state() == Difference.State.LOSES_VALUE && isNamed && !mayOverwrite) {
+    if (difference.state() == Difference.State.WOULD_DESTROY_VALUE && isNamed && !mayOverwrite) {
       Difference refusal =
           Difference.notWrittenBecause(ItemProblem.NEEDS_OVERWRITE.note())
-              .withFields(Difference.State.FINAL, difference.fieldDiffs());
+              .withFields(Difference.State.WONT_WRITE, difference.fieldDiffs());
       return new Decision(
           Action.REFUSE,
-          difference.marks().contains(Difference.Mark.CREATED_AGAIN)
-              ? refusal.asRecreated()
-              : refusal);
+          difference.marks().contains(Difference.Mark.RECREATED) ? refusal.asRecreated() : refusal);
     }
     boolean mayReplace = isNamed || mayOverwrite;
     Action action =
         switch (difference.state()) {
           case MISSING -> Action.ADD;
-          case DIFFERENT, LOSES_VALUE -> mayReplace ? Action.REPLACE : Action.KEEP;
+          case DIFFERENT, WOULD_DESTROY_VALUE -> mayReplace ? Action.REPLACE : Action.KEEP_CURRENT;
           case SAME -> actionForMatchingItem(difference, mayReplace);
-          case FINAL -> Action.REFUSE;
+          case WONT_WRITE -> Action.REFUSE;
         };
     return new Decision(action, difference);
   }
 
   private static Action actionForMatchingItem(Difference difference, boolean mayReplace) {
     if (!mayReplace && !difference.problems().isEmpty()) {
-      return Action.KEEP;
+      return Action.KEEP_CURRENT;
     }
-    return difference.remarks().isEmpty() ? Action.NONE : Action.EXPIRES;
+    return difference.remarks().isEmpty() ? Action.NONE : Action.LET_EXPIRE;
   }
 
   public static Decision refusal(List<Note> reasons) {
-    return new Decision(Action.REFUSE, Difference.of(Difference.State.FINAL, reasons));
+    return new Decision(Action.REFUSE, Difference.of(Difference.State.WONT_WRITE, reasons));
   }
 
   public boolean writes() {
@@ -82,7 +80,7 @@ public record Decision(Action action, Difference difference) {
    * the run. That is the case unless the item is kept or refused.
    */
   public boolean willMatchSnapshot() {
-    return action != Action.KEEP && action != Action.REFUSE;
+    return action != Action.KEEP_CURRENT && action != Action.REFUSE;
   }
 
   /**
@@ -93,20 +91,20 @@ public record Decision(Action action, Difference difference) {
     Skip repairSkip = new Skip(path, Skip.Category.NEEDS_REPAIR, difference.problems());
     return switch (action) {
       case ADD, REPLACE -> difference.problems().isEmpty() ? List.of() : List.of(repairSkip);
-      case NONE, EXPIRES ->
+      case NONE, LET_EXPIRE ->
           List.of(
               repairSkip,
               new Skip(
                   path,
                   Skip.Category.OMITTED,
                   difference.withOmissions(difference.remarks()).omissions()));
-      case KEEP ->
+      case KEEP_CURRENT ->
           List.of(
               new Skip(
                   path,
                   Skip.Category.KEPT,
                   Stream.of(
-                          List.of(IntendedOmission.DIFFERS.note()),
+                          List.of(OmissionReason.DIFFERS.note()),
                           difference.remarks(),
                           difference.problems())
                       .flatMap(List::stream)

@@ -43,11 +43,11 @@ public final class PathMatches {
     selection.pathsSelecting(item).forEach(this::markFound);
   }
 
-  public void markFound(WantedPath path) {
+  public void markFound(RequestedPath path) {
     foundPaths.add(path.path());
   }
 
-  public boolean isFound(WantedPath path) {
+  public boolean isFound(RequestedPath path) {
     return foundPaths.contains(path.path());
   }
 
@@ -55,7 +55,7 @@ public final class PathMatches {
    * Returns whether a requested path lacks a trailing slash, although the snapshot has items below
    * it.
    */
-  public boolean lacksTrailingSlash(WantedPath item) {
+  public boolean lacksTrailingSlash(RequestedPath item) {
     return pathsLackingSlash.contains(item.path());
   }
 
@@ -78,6 +78,6 @@ public final class PathMatches {
   /** For example, an excluded entity can be a member of a requested group. */
   private boolean mayBeLinkedToFoundIdentity(String excludedPath) {
     return foundPaths.stream()
-        .anyMatch(path -> WantedPath.of(path).mayLinkTo(WantedPath.of(excludedPath)));
+        .anyMatch(path -> RequestedPath.of(path).mayLinkTo(RequestedPath.of(excludedPath)));
   }
 }

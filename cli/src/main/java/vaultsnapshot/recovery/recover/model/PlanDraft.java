@@ -20,9 +20,9 @@ import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
-import vaultsnapshot.recovery.plan.PathsLeftOut;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
@@ -44,7 +44,7 @@ public final class PlanDraft {
   public static final String SHARED_PATH_SUFFIX = "\0";
 
   private final RecoveryRequest request;
-  private final PathsLeftOut leftOut;
+  private final DroppedPaths leftOut;
   private final Runnable onCompared;
   private final PathMatches matches;
 
@@ -76,12 +76,12 @@ public final class PlanDraft {
    *     for them
    * @param onCompared a progress callback, which runs once for each compared item
    */
-  public PlanDraft(RecoveryRequest request, PathsLeftOut leftOut, Runnable onCompared) {
+  public PlanDraft(RecoveryRequest request, DroppedPaths leftOut, Runnable onCompared) {
     this(request, leftOut, onCompared, new PathMatches());
   }
 
   private PlanDraft(
-      RecoveryRequest request, PathsLeftOut leftOut, Runnable onCompared, PathMatches matches) {
+      RecoveryRequest request, DroppedPaths leftOut, Runnable onCompared, PathMatches matches) {
     this.matches = matches;
     this.leftOut = leftOut;
     this.request = request;
@@ -218,7 +218,7 @@ public final class PlanDraft {
     return Collections.unmodifiableMap(decisions);
   }
 
-  public PathsLeftOut leftOut() {
+  public DroppedPaths leftOut() {
     return leftOut;
   }
 

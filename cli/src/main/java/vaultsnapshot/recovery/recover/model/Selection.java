@@ -14,9 +14,9 @@ import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
  * selected. All paths include the namespace. A lookup doesn't get slower with the number of paths.
  */
 public final class Selection {
-  private final List<WantedPath> paths;
+  private final List<RequestedPath> paths;
   private final Set<String> exclusions;
-  private final Map<String, WantedPath> byPath = new HashMap<>();
+  private final Map<String, RequestedPath> byPath = new HashMap<>();
 
   /**
    * Creates a selection.
@@ -24,17 +24,17 @@ public final class Selection {
    * @param exclusions the paths of the items to leave out, and the prefixes to leave out, which end
    *     with a slash
    */
-  public Selection(Collection<WantedPath> paths, Collection<String> exclusions) {
+  public Selection(Collection<RequestedPath> paths, Collection<String> exclusions) {
     this.paths = paths.stream().distinct().toList();
     this.exclusions = Set.copyOf(exclusions);
     paths.stream().filter(path -> !path.onlyPlace()).forEach(path -> byPath.put(path.path(), path));
   }
 
-  public static Selection of(Collection<WantedPath> paths) {
+  public static Selection of(Collection<RequestedPath> paths) {
     return new Selection(paths, List.of());
   }
 
-  public List<WantedPath> paths() {
+  public List<RequestedPath> paths() {
     return paths;
   }
 
@@ -43,7 +43,7 @@ public final class Selection {
   }
 
   /** Returns a selection with other requested paths and the same exclusions. */
-  public Selection withPaths(Collection<WantedPath> newPaths) {
+  public Selection withPaths(Collection<RequestedPath> newPaths) {
     return new Selection(newPaths, exclusions);
   }
 
@@ -71,7 +71,7 @@ public final class Selection {
    * Returns the requested paths that select an item: its own path first, then its prefixes from
    * longest to shortest.
    */
-  public List<WantedPath> pathsSelecting(String itemPath) {
+  public List<RequestedPath> pathsSelecting(String itemPath) {
     return PathPrefixes.selfAndParents(itemPath).stream()
         .map(byPath::get)
         .filter(Objects::nonNull)
@@ -82,7 +82,7 @@ public final class Selection {
    * Returns the requested path that would be a prefix of the item's path if it ended with a slash,
    * such as {@code secret/app} for {@code secret/app/db}.
    */
-  Optional<WantedPath> findPathLackingSlash(String itemPath) {
+  Optional<RequestedPath> findPathLackingSlash(String itemPath) {
     return PathPrefixes.selfAndParents(itemPath).stream()
         .skip(1)
         .map(prefix -> byPath.get(prefix.substring(0, prefix.length() - 1)))

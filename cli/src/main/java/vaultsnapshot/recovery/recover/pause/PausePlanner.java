@@ -19,8 +19,8 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.model.PlanDraft;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.recover.model.Selection;
-import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
@@ -112,7 +112,7 @@ public final class PausePlanner {
       return List.of();
     }
     draft.matches().markFound(selection, mount.pathText());
-    return MountItem.allOf(older, mount).stream()
+    return MountItem.allOmittableIn(older, mount).stream()
         .filter(
             each -> !draft.matches().recordAndTestSelected(selection, each.item().path().text()))
         .toList();
@@ -135,7 +135,7 @@ public final class PausePlanner {
   }
 
   /** Plans to recover the items at these paths by writing their storage records in the pause. */
-  public void planRecords(Map<WantedPath, NamespacedMount> paths)
+  public void planRecords(Map<RequestedPath, NamespacedMount> paths)
       throws IOException, InterruptedException {
     if (!paths.isEmpty()) {
       new RecordPlanner(this, paths).planAll();
@@ -146,10 +146,10 @@ public final class PausePlanner {
    * Among the items at these paths, assigns to the pause those that the API can't recover exactly.
    * Skips mounts that the running cluster doesn't have in the same namespace.
    */
-  public void planWhereApiIsNotExact(Map<WantedPath, NamespacedMount> paths)
+  public void planWhereApiIsNotExact(Map<RequestedPath, NamespacedMount> paths)
       throws IOException, InterruptedException {
-    Map<WantedPath, NamespacedMount> stillMountedPaths = new LinkedHashMap<>();
-    for (Map.Entry<WantedPath, NamespacedMount> path : paths.entrySet()) {
+    Map<RequestedPath, NamespacedMount> stillMountedPaths = new LinkedHashMap<>();
+    for (Map.Entry<RequestedPath, NamespacedMount> path : paths.entrySet()) {
       NamespacedMount mount = path.getValue();
       if (currentMounts()
           .byUuid(mount.uuid())

@@ -3,9 +3,9 @@ package vaultsnapshot.recovery.recover.pause;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import vaultsnapshot.recovery.compare.Dependencies;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
+import vaultsnapshot.recovery.compare.ItemDependencies;
 import vaultsnapshot.recovery.compare.RecordComparison;
 import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.merge.CaRecords;
@@ -35,10 +35,10 @@ final class RecordDecisions {
   private final RecoveryRequest request;
   private final PlanDraft draft;
   private final Selection selection;
-  private final StoredItems items;
+  private final OldAndCurrentItems items;
   private final SuccessorFinder successors;
 
-  RecordDecisions(PausePlanner pausePlanner, Selection selection, StoredItems items) {
+  RecordDecisions(PausePlanner pausePlanner, Selection selection, OldAndCurrentItems items) {
     this.pausePlanner = pausePlanner;
     this.request = pausePlanner.request;
     this.draft = pausePlanner.draft;
@@ -106,7 +106,7 @@ final class RecordDecisions {
     // A key with other key material may have encrypted or signed data.
     return !namesake.equals(current)
         || (item.parsedKey().type().holdsKeyMaterial()
-            && !CaRecords.haveSameMaterial(item, namesake.get()));
+            && !CaRecords.haveSameCertificateOrKey(item, namesake.get()));
   }
 
   /**
@@ -114,10 +114,10 @@ final class RecordDecisions {
    * path is on the command line. Neither a prefix nor a line in a file of paths is enough.
    */
   private boolean overwritesUnknownRecordUnasked(StoredItem item, Difference difference) {
-    boolean isUnknown = item.parsedKey().type().form() == RecordType.Form.UNKNOWN;
+    boolean isUnknown = item.parsedKey().type().form() == RecordType.RecordFormat.UNKNOWN;
     boolean mayReplace = request.allowsOverwrite() || selection.hasExactPath(item.path());
     return isUnknown
-        && difference.state() == State.LOSES_VALUE
+        && difference.state() == State.WOULD_DESTROY_VALUE
         && mayReplace
         && !request.commandLineSelection().hasExactPath(item.path());
   }
@@ -175,7 +175,7 @@ final class RecordDecisions {
     if (difference.state() == State.MISSING) {
       references =
           references.withDependencies(
-              Dependencies.externalKeysDeletedWith(
+              ItemDependencies.externalKeysDeletedWith(
                   item.parsedKey(), pausePlanner.older.snapshot()));
     }
     draft.add(path, difference, selection.hasExactPath(path), references);

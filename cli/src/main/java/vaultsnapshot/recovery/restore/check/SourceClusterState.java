@@ -5,9 +5,9 @@ import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 /** Whether the snapshot's source cluster is still running, according to the user. */
 public enum SourceClusterState {
   /** The restore makes a copy, which must not disturb the snapshot's cluster. */
-  RUNS,
+  STILL_RUNNING,
   /** The snapshot's cluster no longer runs, so the restore is a move. */
-  IS_GONE,
+  GONE,
   /**
    * The user passed neither {@code --copy} nor {@code --move}. The restore treats the source
    * cluster as gone, because existing scripts rely on that.
@@ -15,6 +15,6 @@ public enum SourceClusterState {
   UNKNOWN;
 
   public SnapshotRewriter.Purpose rewritePurpose() {
-    return this == RUNS ? SnapshotRewriter.Purpose.COPY : SnapshotRewriter.Purpose.MOVE;
+    return this == STILL_RUNNING ? SnapshotRewriter.Purpose.COPY : SnapshotRewriter.Purpose.MOVE;
   }
 }

@@ -61,10 +61,10 @@ public sealed interface TargetWarning {
    * The restore changes which nodes vote: these nodes are non-voters either in the snapshot or in
    * the running cluster, but not in both.
    */
-  record OtherNonVoters(List<String> nodeIds) implements TargetWarning {}
+  record NonVotersDiffer(List<String> nodeIds) implements TargetWarning {}
 
   /** The cluster gets the snapshot's recovery keys, which may be retired ones. */
-  record OtherRecoveryKeys() implements TargetWarning {}
+  record RecoveryKeysDiffer() implements TargetWarning {}
 
   /** The cluster loses these audit devices, because the snapshot doesn't have them. */
   record LostAuditDevices(List<String> devices) implements TargetWarning {}
@@ -72,7 +72,7 @@ public sealed interface TargetWarning {
   /**
    * The target of a copy has had its source's encryption keys, from a move or an earlier release.
    */
-  record OnceHadSourceKeys() implements TargetWarning {}
+  record TargetHadSourceKeyring() implements TargetWarning {}
 
   /** One seal key opens both a copy and its source. */
   record SharedSealKey() implements TargetWarning {}

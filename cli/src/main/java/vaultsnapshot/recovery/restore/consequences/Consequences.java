@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.access.AccessChange;
-import vaultsnapshot.recovery.inspect.diff.Scope;
+import vaultsnapshot.recovery.inspect.diff.DiffScope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.leases.Lease;
@@ -51,7 +51,7 @@ public record Consequences(
           secretIdChanges,
           hasTransitKey);
     }
-    SnapshotDiff diff = SnapshotDiff.between(snapshot, targetSnapshot.get(), Scope.EVERYTHING);
+    SnapshotDiff diff = SnapshotDiff.between(snapshot, targetSnapshot.get(), DiffScope.EVERYTHING);
     return new Consequences(
         Optional.of(ItemChanges.of(diff)),
         RestoredAccess.describeChanges(

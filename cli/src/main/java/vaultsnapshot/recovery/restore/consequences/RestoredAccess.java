@@ -96,7 +96,7 @@ final class RestoredAccess {
     List<String> descriptions = new ArrayList<>();
     if (change.kind() == Change.Kind.DELETED || change.createdAgain()) {
       descriptions.add(change.createdAgain() ? REPLACED_DESCRIPTION : "will be recreated");
-      if (item.parsedKey().type().form() == RecordType.Form.IDENTITIES) {
+      if (item.parsedKey().type().form() == RecordType.RecordFormat.IDENTITIES) {
         descriptions.addAll(describeLinks(item));
         return descriptions;
       }

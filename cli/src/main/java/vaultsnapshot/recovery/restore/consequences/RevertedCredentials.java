@@ -20,14 +20,14 @@ import vaultsnapshot.recovery.restore.consequences.ExternallyUsedSecrets.StoredK
 public record RevertedCredentials(
     List<LostKey> lostKeys, List<String> revertedPasswords, List<String> overdueRoles) {
   /** Whether a key that the restore removes can be recovered safely from the pre-restore backup. */
-  public enum Repair {
+  public enum Recoverability {
     /** Recovering the key removes nothing that the restore brought back. */
     SAFE,
     /**
      * Recovering the key is {@link #SAFE}, but its namespace must be created first, because the
      * snapshot lacks it.
      */
-    IN_NEW_NAMESPACE,
+    NEEDS_NAMESPACE,
     /**
      * The key was trimmed or recreated, so recovering it would replace versions that the snapshot
      * has.
@@ -48,7 +48,7 @@ public record RevertedCredentials(
       List<Long> versions,
       String pathToRecover,
       List<String> missingNamespaces,
-      Repair repair) {}
+      Recoverability repair) {}
 
   /** Returns what is known from the snapshot alone: the static roles that are due for rotation. */
   static RevertedCredentials fromSnapshotAlone(ExternallyUsedSecrets snapshot, Instant now) {
@@ -88,7 +88,7 @@ public record RevertedCredentials(
               List.of(),
               snapshotHasMount ? key.path() : key.parsedKey().mountPath(),
               absentNamespaces,
-              absentNamespaces.isEmpty() ? Repair.SAFE : Repair.IN_NEW_NAMESPACE));
+              absentNamespaces.isEmpty() ? Recoverability.SAFE : Recoverability.NEEDS_NAMESPACE));
     }
     List<Long> versions =
         key.versions().keySet().stream()
@@ -98,7 +98,8 @@ public record RevertedCredentials(
       return Optional.empty();
     }
     if (!key.parsedKey().isTransitKey()) {
-      return Optional.of(new LostKey(key.path(), List.of(), key.path(), List.of(), Repair.SAFE));
+      return Optional.of(
+          new LostKey(key.path(), List.of(), key.path(), List.of(), Recoverability.SAFE));
     }
     boolean replacesVersions =
         key.oldestVersion() > old.oldestVersion()
@@ -109,7 +110,7 @@ public record RevertedCredentials(
             versions,
             key.path(),
             List.of(),
-            replacesVersions ? Repair.REPLACES_VERSIONS : Repair.SAFE));
+            replacesVersions ? Recoverability.REPLACES_VERSIONS : Recoverability.SAFE));
   }
 
   private static List<String> missingNamespaces(String namespace, ExternallyUsedSecrets snapshot) {
@@ -158,7 +159,7 @@ public record RevertedCredentials(
     return !lostKeys.isEmpty() || !revertedPasswords.isEmpty();
   }
 
-  public List<LostKey> lostKeys(Repair repair) {
+  public List<LostKey> lostKeys(Recoverability repair) {
     return lostKeys.stream().filter(key -> key.repair() == repair).toList();
   }
 
@@ -168,7 +169,8 @@ public record RevertedCredentials(
    */
   public List<String> pathsToRecover() {
     return Stream.concat(
-            lostKeys(Repair.SAFE).stream().map(LostKey::pathToRecover), revertedPasswords.stream())
+            lostKeys(Recoverability.SAFE).stream().map(LostKey::pathToRecover),
+            revertedPasswords.stream())
         .distinct()
         .toList();
   }

@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
-import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 
 /**
@@ -90,15 +90,15 @@ public record SecretIdChanges(
         secretIdPrefixesIn(snapshot),
         (key, content) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
-          Form form = parsedKey.type().form();
-          if (form == Form.APP_ROLE) {
+          RecordFormat form = parsedKey.type().form();
+          if (form == RecordFormat.APP_ROLE) {
             ItemPart role = RecordReader.read(parsedKey, content.read(), now).getFirst();
             role.secretIdPrefix()
                 .ifPresent(prefix -> appRoles.rolesBySecretIdPrefix().put(prefix, role.path()));
             if (Json.wholeNumber(role.fields(), "secret_id_num_uses").orElse(0L) > 0) {
               appRoles.rolesWithUseLimit().add(role.path());
             }
-          } else if (form == Form.SECRET_ID
+          } else if (form == RecordFormat.SECRET_ID
               && !SecretId.hasExpired(
                   RecordReader.read(parsedKey, content.read(), now).getFirst(), now)) {
             appRoles.validSecretIdKeys().add(key);

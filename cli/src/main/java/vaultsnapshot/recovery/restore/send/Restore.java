@@ -108,7 +108,7 @@ public final class Restore {
 
   /** Returns a session with the node that was most recently seen to be active. */
   public VaultSession session() {
-    return cluster.withActiveNode(activeNode);
+    return cluster.withNode(activeNode);
   }
 
   /**
@@ -274,7 +274,7 @@ public final class Restore {
    */
   private boolean pollMarkerOnActiveNode() throws IOException, InterruptedException {
     try {
-      return marker.readIsPresent(shortTimeoutSession().withActiveNode(activeNode));
+      return marker.readIsPresent(shortTimeoutSession().withNode(activeNode));
     } catch (VaultException failure) {
       if (failure.getCause() != null) {
         // The connection failed, as it does while a node applies the snapshot.

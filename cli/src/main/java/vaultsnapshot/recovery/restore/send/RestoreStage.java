@@ -6,7 +6,7 @@ package vaultsnapshot.recovery.restore.send;
 public enum RestoreStage {
   PAUSING,
   /** The cluster wrote data during the pause, so the attempt is repeated with a fresh snapshot. */
-  REPEATING,
+  RETRYING_PAUSE,
   SENDING,
   /** The node has accepted the snapshot. */
   APPLYING,
@@ -16,5 +16,5 @@ public enum RestoreStage {
   /** No node is active, so the pause can't be ended yet. */
   WAITING_FOR_NODE,
   /** The user pressed Ctrl-C during the pause, so the CLI ends the pause before it exits. */
-  ENDING_PAUSE_FIRST
+  ENDING_PAUSE_BEFORE_EXIT
 }

@@ -152,7 +152,8 @@ final class SnapshotUpload {
       // makes a pause withhold the end, and either error would hide the real cause.
       boolean wasAborted = failure instanceof VaultException.CutOff || isEndHeldBack.get();
       if (target.isOpenBao() && effect.get() == RestoreEffect.UNCHANGED && wasAborted) {
-        RestoreToken.requireNoControlGroup(uploadSession.withTimeout(Restore.CHECK_TIMEOUT), force);
+        RestoreTokenCheck.requireNoControlGroup(
+            uploadSession.withTimeout(Restore.CHECK_TIMEOUT), force);
       }
       throw failure;
     }
@@ -214,7 +215,7 @@ final class SnapshotUpload {
             () -> {
               VaultSession longTimeoutSession = cluster.withTimeout(MARKER_READ_TIMEOUT);
               ActiveNode activeNode = longTimeoutSession.vault().findActiveNode(target.addresses());
-              hasMarker.set(marker.readIsPresent(longTimeoutSession.withActiveNode(activeNode)));
+              hasMarker.set(marker.readIsPresent(longTimeoutSession.withNode(activeNode)));
               return true;
             });
     if (hasMarker.get()) {

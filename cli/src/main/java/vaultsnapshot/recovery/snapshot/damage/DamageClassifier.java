@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord.ReadEffect;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord.Risk;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
-import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
@@ -62,7 +62,8 @@ final class DamageClassifier {
   private static DamagedRecord classifyWithoutMountTable(String key) {
     // Show only the start of the storage key, because the rest can contain a role ID.
     String keyPrefix = key.replaceFirst("(?s)^((namespaces/[^/]+/)?[^/]+/[^/]+/).*", "$1");
-    return new DamagedRecord(key, "", "sys/raw/" + keyPrefix, "", Risk.CLUSTER, ReadEffect.FAILS);
+    return new DamagedRecord(
+        key, "", "sys/raw/" + keyPrefix, "", Risk.MAY_SEAL_CLUSTER, ReadEffect.COMMAND_FAILS);
   }
 
   private List<DamagedRecord> classifyAll() throws IOException {
@@ -108,7 +109,7 @@ final class DamageClassifier {
           add(record, mount + "role/", "a role ID or secret ID", ReadEffect.ITEM_UNREADABLE);
       case NOISE -> classifyRoutineRecord(record);
       case MOUNTS, TUNING, AUDIT_DEVICES, NAMESPACE, AUTOPILOT, SEAL, CORE, LOCKED ->
-          add(record, "sys/raw/" + record.storageKey(), "", ReadEffect.FAILS);
+          add(record, "sys/raw/" + record.storageKey(), "", ReadEffect.COMMAND_FAILS);
     }
   }
 
@@ -132,7 +133,7 @@ final class DamageClassifier {
           record,
           record.mountPath(),
           isSensitive ? record.type().pathTemplate() : record.relativeKey(),
-          ReadEffect.FAILS);
+          ReadEffect.COMMAND_FAILS);
     }
   }
 
@@ -192,7 +193,7 @@ final class DamageClassifier {
       String role = rolesBySecretIdPrefix.get(record.secretIdPrefix());
       if (role != null) {
         add(record, role, "secret ID", ReadEffect.ITEM_UNREADABLE);
-      } else if (record.type().form() == Form.ROLE_ID && rolesWithoutRoleId.size() == 1) {
+      } else if (record.type().form() == RecordFormat.ROLE_ID && rolesWithoutRoleId.size() == 1) {
         add(record, rolesWithoutRoleId.getFirst(), "role ID", ReadEffect.ITEM_UNREADABLE);
       }
     }
@@ -207,7 +208,7 @@ final class DamageClassifier {
 
   private static Risk riskOf(ParsedStorageKey record) {
     if (matchesUnderSys(record, LEASE_PREFIX + ".+")) {
-      return Risk.LEASE;
+      return Risk.LEASE_SEALS_CLUSTER;
     }
     boolean affectsOnlyItself =
         switch (record.type().form()) {
@@ -222,7 +223,7 @@ final class DamageClassifier {
           case NOISE -> matchesUnderSys(record, "token/(id|accessor)/.+");
           default -> record.isTransitArchive();
         };
-    return affectsOnlyItself ? Risk.OWN_ITEM : Risk.CLUSTER;
+    return affectsOnlyItself ? Risk.ITEM_ONLY : Risk.MAY_SEAL_CLUSTER;
   }
 
   private static boolean matchesUnderSys(ParsedStorageKey record, String pattern) {

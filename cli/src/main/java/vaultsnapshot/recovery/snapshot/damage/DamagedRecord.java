@@ -20,14 +20,14 @@ public record DamagedRecord(
 
   /** How the damaged record affects a server that starts with it. */
   public enum Risk {
-    OWN_ITEM,
+    ITEM_ONLY,
     /**
      * The record is a lease. A damaged lease makes the cluster seal itself, but a restore can leave
      * it out without granting anyone access.
      */
-    LEASE,
+    LEASE_SEALS_CLUSTER,
     /** The record can make the cluster seal itself, or isn't known to be harmless. */
-    CLUSTER
+    MAY_SEAL_CLUSTER
   }
 
   /** How the damaged record affects a command that compares items. */
@@ -39,7 +39,7 @@ public record DamagedRecord(
      */
     SKIPPED,
     /** The record isn't hidden from commands, so a command that reads it fails. */
-    FAILS
+    COMMAND_FAILS
   }
 
   /** Returns the record's Vault path in another snapshot, where its mount may have been moved. */
@@ -51,7 +51,7 @@ public record DamagedRecord(
   }
 
   public boolean isLease() {
-    return risk == Risk.LEASE;
+    return risk == Risk.LEASE_SEALS_CLUSTER;
   }
 
   public String displayName() {

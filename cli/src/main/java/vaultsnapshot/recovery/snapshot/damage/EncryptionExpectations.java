@@ -35,7 +35,7 @@ final class EncryptionExpectations {
      * The record is in a namespace that has its own unseal keys or is being deleted, so it isn't
      * checked.
      */
-    OTHER_KEYS,
+    SEPARATE_KEYRING,
     /**
      * The record may have any form, so it is no error if it doesn't decrypt. Examples are the
      * chunks of a large write, and the leftovers of a disabled mount.
@@ -91,7 +91,7 @@ final class EncryptionExpectations {
     int endOfNamespace =
         key.startsWith(NAMESPACES_PREFIX) ? key.indexOf('/', NAMESPACES_PREFIX.length()) + 1 : 0;
     if (endOfNamespace > 0 && !namespacePrefixes.contains(key.substring(0, endOfNamespace))) {
-      return Expectation.OTHER_KEYS;
+      return Expectation.SEPARATE_KEYRING;
     }
     String relativeKey = key.substring(endOfNamespace);
     if (relativeKey.startsWith("core/")) {

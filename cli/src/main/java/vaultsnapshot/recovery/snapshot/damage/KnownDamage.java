@@ -77,7 +77,7 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
 
   private static boolean isIntact(OpenSnapshot checkedSnapshot) {
     // Without the newest encryption key, the check has decrypted nothing.
-    return checkedSnapshot.hasNewestEncryptionKey() && hiddenByView(checkedSnapshot).isEmpty();
+    return checkedSnapshot.hasNewestEncryptionKey() && hiddenIn(checkedSnapshot).isEmpty();
   }
 
   /**
@@ -90,7 +90,7 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
     }
     Set<String> keys =
         records.stream()
-            .filter(record -> record.readEffect() != DamagedRecord.ReadEffect.FAILS)
+            .filter(record -> record.readEffect() != DamagedRecord.ReadEffect.COMMAND_FAILS)
             .map(DamagedRecord::key)
             .collect(Collectors.toSet());
     return snapshot.withArchive(
@@ -101,7 +101,7 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
    * Returns the damaged records of a snapshot view that {@link #viewWithoutDamage} returned, or no
    * records for any other snapshot.
    */
-  public static KnownDamage hiddenByView(OpenSnapshot snapshot) {
+  public static KnownDamage hiddenIn(OpenSnapshot snapshot) {
     return snapshot.archive() instanceof View view
         ? view.damage()
         : new KnownDamage(List.of(), false);
@@ -111,7 +111,7 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
    * Returns the complete snapshot, including its damaged records, for a view that {@link
    * #viewWithoutDamage} returned. Any other snapshot is returned as it is.
    */
-  public static OpenSnapshot withDamagedRecords(OpenSnapshot snapshot) {
+  public static OpenSnapshot unfiltered(OpenSnapshot snapshot) {
     return snapshot.archive() instanceof View view
         ? snapshot.withArchive(view.filteredArchive().unfilteredArchive())
         : snapshot;
@@ -123,6 +123,8 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
 
   /** Returns the damaged records that may keep a server from unsealing. */
   public List<DamagedRecord> recordsThatMayBlockUnseal() {
-    return records.stream().filter(record -> record.risk() != DamagedRecord.Risk.OWN_ITEM).toList();
+    return records.stream()
+        .filter(record -> record.risk() != DamagedRecord.Risk.ITEM_ONLY)
+        .toList();
   }
 }

@@ -161,7 +161,7 @@ public record RecordCheck(
       byte[] value = record.value();
       Expectation expectation = expectations.expectationFor(key);
       boolean hasHeader = Keyring.isEncrypted(value);
-      if (expectation == Expectation.OTHER_KEYS) {
+      if (expectation == Expectation.SEPARATE_KEYRING) {
         otherKeyringCount++;
       } else if (!hasHeader && expectation != Expectation.ENCRYPTED) {
         unencryptedCount++;

@@ -31,7 +31,7 @@ public final class UnreadableItems {
 
   public UnreadableItems(OpenSnapshot referenceSnapshot, List<KnownDamage> damageOfOthers)
       throws IOException {
-    add(referenceSnapshot, KnownDamage.hiddenByView(referenceSnapshot));
+    add(referenceSnapshot, KnownDamage.hiddenIn(referenceSnapshot));
     for (KnownDamage damage : damageOfOthers) {
       add(referenceSnapshot, damage);
     }

@@ -52,7 +52,7 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
   ChangedEntries(OpenSnapshot snapshot, Optional<Keyring> newKeyring) {
     this.newKeyring = newKeyring;
     // Keep damaged records: dropping a damaged policy, for example, would also drop its deny rules.
-    this.snapshot = KnownDamage.withDamagedRecords(snapshot);
+    this.snapshot = KnownDamage.unfiltered(snapshot);
   }
 
   void removeTokens(DroppedTokens tokensToDrop) {

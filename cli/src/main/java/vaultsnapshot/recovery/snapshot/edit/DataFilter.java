@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
-import vaultsnapshot.recovery.snapshot.products.MountEntry;
+import vaultsnapshot.recovery.snapshot.products.MountStorageEntry;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
@@ -108,7 +108,7 @@ record DataFilter(
   }
 
   private boolean isIsolated() {
-    return purpose == Purpose.ISOLATED;
+    return purpose == Purpose.ISOLATED_COPY;
   }
 
   private void removePluginCatalog() {
@@ -280,8 +280,8 @@ record DataFilter(
       conversion.ifPresent(converter -> converter.convertOutsideMounts(key));
       return;
     }
-    MountEntry entry =
-        new MountEntry(
+    MountStorageEntry entry =
+        new MountStorageEntry(
             owningMount.mount(),
             owningMount.namespace() + owningMount.mount().path(),
             mountPrefix.group(),
@@ -309,7 +309,7 @@ record DataFilter(
    * copy would delete the source cluster's database and cloud users, or change their passwords. An
    * isolated copy also loses its login MFA, which can contact external systems.
    */
-  private void removeIfUnsafeInCopy(String namespace, MountEntry entry) {
+  private void removeIfUnsafeInCopy(String namespace, MountStorageEntry entry) {
     if (entry.hasTypeAndPrefix("system", LEASE_PREFIX)) {
       changes.remove(entry.storagePrefix() + "expire/");
       // Report only the first segments of the lease's path, because the rest differs for each user

@@ -15,7 +15,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
-import vaultsnapshot.recovery.snapshot.products.MountEntry;
+import vaultsnapshot.recovery.snapshot.products.MountStorageEntry;
 import vaultsnapshot.recovery.snapshot.products.PolicyText;
 import vaultsnapshot.recovery.snapshot.products.ProductOptions;
 import vaultsnapshot.recovery.snapshot.products.TransitBackups;
@@ -80,7 +80,7 @@ final class ProductConversion {
   }
 
   /** Converts one storage entry of a mount. Entries must be passed in key order. */
-  void convert(MountEntry entry) throws IOException {
+  void convert(MountStorageEntry entry) throws IOException {
     reportUnsupportedOptions(entry);
     if (entry.hasTypeAndPrefix("transit", "policy/")) {
       convertTransitKey(entry);
@@ -130,7 +130,7 @@ final class ProductConversion {
         ProductOptions.MOUNT, Json.objectOrEmpty(mount.tableEntry(), "config"), path);
   }
 
-  private void reportUnsupportedOptions(MountEntry entry) throws IOException {
+  private void reportUnsupportedOptions(MountStorageEntry entry) throws IOException {
     boolean isKv2 = entry.mount().typeAndVersion().equals(Mount.KV_V2);
     if (isKv2
         && !targetVersion.isOpenBao()
@@ -180,7 +180,7 @@ final class ProductConversion {
    * the password of a role without a period many times a second. Vault crashes if such a role is
    * later restored from OpenBao back to Vault.
    */
-  private void ensureRotationPeriod(MountEntry entry) throws IOException {
+  private void ensureRotationPeriod(MountStorageEntry entry) throws IOException {
     JsonObject role = entry.json();
     JsonObject account = Json.objectOrEmpty(role, "static_account");
     if (Json.wholeNumber(account, "rotation_period").orElse(0L) == 0) {
@@ -209,7 +209,7 @@ final class ProductConversion {
     }
   }
 
-  private void convertTransitKey(MountEntry entry) throws IOException {
+  private void convertTransitKey(MountStorageEntry entry) throws IOException {
     JsonObject key = entry.json();
     JsonObject originalKey = key.deepCopy();
     if (!TransitBackups.tryConvertKeyType(key, targetVersion.isOpenBao())) {
@@ -223,7 +223,7 @@ final class ProductConversion {
     }
   }
 
-  private void convertPolicy(MountEntry entry) throws IOException {
+  private void convertPolicy(MountStorageEntry entry) throws IOException {
     JsonObject policy = entry.json();
     PolicyText text = PolicyText.of(policy);
     for (String keyword :
@@ -252,7 +252,7 @@ final class ProductConversion {
    * engine, so only the default CA is kept. The other direction needs no conversion, because
    * OpenBao migrates Vault's format by itself.
    */
-  private void convertSsh(MountEntry entry) throws IOException {
+  private void convertSsh(MountStorageEntry entry) throws IOException {
     if (entry.relativeKey().startsWith("config/issuer/")) {
       sshIssuers.add(StoredJson.read(entry.storageKey(), entry.json(), SshIssuer.class));
       changes.remove(entry.storageKey());
@@ -273,7 +273,7 @@ final class ProductConversion {
     }
   }
 
-  private void keepDefaultSshIssuer(MountEntry configEntry) throws IOException {
+  private void keepDefaultSshIssuer(MountStorageEntry configEntry) throws IOException {
     String prefix = configEntry.storagePrefix() + "config/";
     Stream.of("issuers", "migrationLog", "ca_public_key", "ca_private_key")
         .forEach(name -> changes.remove(prefix + name));

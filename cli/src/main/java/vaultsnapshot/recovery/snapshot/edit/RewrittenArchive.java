@@ -48,7 +48,7 @@ public final class RewrittenArchive {
    */
   RewrittenArchive(OpenSnapshot originalSnapshot, OpenSnapshot target, EntryWriter entryWriter)
       throws IOException {
-    UnknownContent.requireNone(UnknownContent.SNAPSHOT_SUBJECT, originalSnapshot);
+    UnknownContentCheck.requireNone(UnknownContentCheck.SNAPSHOT_SUBJECT, originalSnapshot);
     this.originalSnapshot = originalSnapshot;
     this.target = target;
     this.entryWriter = entryWriter;

@@ -11,8 +11,8 @@ import static vaultsnapshot.recovery.snapshot.items.RecordType.settings;
 import java.util.List;
 import java.util.Map;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
-import vaultsnapshot.recovery.snapshot.mounts.AuthKind;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
+import vaultsnapshot.recovery.snapshot.mounts.AuthMethodKind;
 
 /**
  * The {@link ItemTable} rows, which map storage records to items, for the auth methods that Vault
@@ -66,7 +66,7 @@ final class AuthMethodRows {
             List.of(
                 jsonWithTokenSettings("config", "$0").showing("organization"),
                 json("struct/(map/(?:teams|users)/.+)", "$1")
-                    .showing(AuthKind.GITHUB_POLICY_FIELD))),
+                    .showing(AuthMethodKind.GITHUB_POLICY_FIELD))),
         entry("auth/aws", aws()),
         entry("auth/alicloud", List.of(jsonWithTokenSettings("role/.+", "$0"))),
         entry(
@@ -90,7 +90,7 @@ final class AuthMethodRows {
 
   private static List<RecordType> appRole() {
     return List.of(
-        jsonWithTokenSettings(Form.APP_ROLE, "role/.+", "$0")
+        jsonWithTokenSettings(RecordFormat.APP_ROLE, "role/.+", "$0")
             .showing("bind_secret_id secret_id_num_uses secret_id_bound_cidrs")
             .showingDurations("secret_id_ttl")
             .withCredentials("role_id hmac_key")
@@ -99,10 +99,10 @@ final class AuthMethodRows {
             // Unlike the role ID, hmac_key can't be set through the API, so a new value means a
             // recreated role.
             .withRecreationRule(RecreationRule.ifFieldChanges("hmac_key")),
-        row(Form.ROLE_ID, "role_id/.+", "role/"),
-        row(Form.SECRET_ID, "secret_id(_local)?/[^/]+/[^/]+", "$0"),
-        row(Form.SECRET_ID_ACCESSOR, "accessor(_local)?/.+", "$0"),
-        row(Form.ENGINE_KEY, "salt", "$0"));
+        row(RecordFormat.ROLE_ID, "role_id/.+", "role/"),
+        row(RecordFormat.SECRET_ID, "secret_id(_local)?/[^/]+/[^/]+", "$0"),
+        row(RecordFormat.SECRET_ID_ACCESSOR, "accessor(_local)?/.+", "$0"),
+        row(RecordFormat.ENGINE_KEY, "salt", "$0"));
   }
 
   private static List<RecordType> jwt() {

@@ -11,7 +11,7 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Map;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /**
@@ -47,7 +47,7 @@ final class EngineRows {
 
   static Map<String, List<RecordType>> all() {
     return Map.ofEntries(
-        entry(Mount.KV_V1, List.of(row(Form.OPAQUE, ".+", "$0"))),
+        entry(Mount.KV_V1, List.of(row(RecordFormat.OPAQUE, ".+", "$0"))),
         entry(Mount.KV_V2, versionedKv()),
         entry("transit", transit()),
         entry("pki", pki()),
@@ -135,16 +135,16 @@ final class EngineRows {
 
   private static List<RecordType> versionedKv() {
     return List.of(
-        row(Form.KV_METADATA, "[^/]+/metadata/.+", "")
+        row(RecordFormat.KV_METADATA, "[^/]+/metadata/.+", "")
             .showing("version oldest_version deleted_versions destroyed_versions")
             .showing("max_versions cas_required delete_version_after")
             .ignoring("stored_versions")
             .withRecreationRule(RecreationRule.ifFieldChanges("created_time")),
-        row(Form.KV_VERSION, "[^/]+/versions/.+", "$0"),
-        row(Form.KV_SETTINGS, "[^/]+/config", "config")
+        row(RecordFormat.KV_VERSION, "[^/]+/versions/.+", "$0"),
+        row(RecordFormat.KV_SETTINGS, "[^/]+/config", "config")
             .showing("max_versions cas_required delete_version_after")
             .withDefaults(KV_DEFAULTS),
-        row(Form.ENGINE_KEY, "[^/]+/(salt|(archive|policy)/metadata)", "$0"),
+        row(RecordFormat.ENGINE_KEY, "[^/]+/(salt|(archive|policy)/metadata)", "$0"),
         routine("[^/]+/upgrading", BOOKKEEPING_CATEGORY));
   }
 
@@ -161,8 +161,8 @@ final class EngineRows {
             .withServerDefinedObjects("keys")
             .withRecreationRule(RecreationRule::isTransitKeyRecreated)
             .withKeyMaterial(),
-        row(Form.COMPANION, "archive/(.+)", "keys/$1"),
-        row(Form.ENGINE_KEY, "import/.*", "$0"),
+        row(RecordFormat.COMPANION, "archive/(.+)", "keys/$1"),
+        row(RecordFormat.ENGINE_KEY, "import/.*", "$0"),
         settings("config/keys", "$0").showing("disable_upsert"),
         settings("config/cache", "cache-config").showing("size"));
   }
@@ -189,12 +189,12 @@ final class EngineRows {
             // uses an older role.
             .withDefaults(Json.of("not_before_bound", "permit", "not_after_bound", "permit")),
         json("cel/role/(.+)", "cel/roles/$1"),
-        row(Form.NAMED_JSON, "config/(issuer/.+)", "$1")
+        row(RecordFormat.NAMED_JSON, "config/(issuer/.+)", "$1")
             .showing("name revoked")
             .withExpiry(ExpiryRule.ofCertificate("certificate"))
             .ignoring("id last_modified ca_chain version")
             .withKeyMaterial(),
-        row(Form.NAMED_JSON, "config/(key/.+)", "$1")
+        row(RecordFormat.NAMED_JSON, "config/(key/.+)", "$1")
             .showing("name")
             .withCredentials("private_key")
             .ignoring("id")
@@ -217,14 +217,14 @@ final class EngineRows {
     return List.of(
         routine("otp/.*", "leases"),
         routine("config/migrationLog", BOOKKEEPING_CATEGORY),
-        row(Form.ENGINE_KEY, "salt", "$0"),
+        row(RecordFormat.ENGINE_KEY, "salt", "$0"),
         json("roles/.+", "$0")
             .showing("key_type allowed_users default_user allowed_domains ttl max_ttl"),
         json("config/ca_private_key", "config/ca")
             .withCredentials("key")
             .withRecreationRule(RecreationRule.ifFieldChanges("key")),
-        row(Form.COMPANION, "config/ca_public_key", "config/ca"),
-        row(Form.NAMED_JSON, "config/(issuer/.+)", "$1")
+        row(RecordFormat.COMPANION, "config/ca_public_key", "config/ca"),
+        row(RecordFormat.NAMED_JSON, "config/(issuer/.+)", "$1")
             .showing("name")
             .withCredentials("private_key public_key")
             .ignoring("id")

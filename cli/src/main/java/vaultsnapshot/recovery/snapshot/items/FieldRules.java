@@ -58,7 +58,7 @@ public final class FieldRules {
   private final Set<String> serverDefinedObjects = new HashSet<>();
   private final Set<String> flattenedObjects = new HashSet<>();
   private final JsonObject defaults = new JsonObject();
-  private final List<Account> accounts = new ArrayList<>();
+  private final List<AccountFields> accounts = new ArrayList<>();
   private final Set<String> downloadedFields = new HashSet<>();
   private String addressField = "";
   private Optional<String> policyTextField = Optional.empty();
@@ -72,7 +72,7 @@ public final class FieldRules {
    * @param fieldsBoundToPassword the names of the fields that this secret is tied to, such as the
    *     username, the server's address or a certificate
    */
-  public record Account(List<String> passwordFields, List<String> fieldsBoundToPassword) {}
+  public record AccountFields(List<String> passwordFields, List<String> fieldsBoundToPassword) {}
 
   /**
    * Returns new rules for an item in the API's format. They allow displaying every number and
@@ -125,7 +125,7 @@ public final class FieldRules {
   FieldRules addAccount(String passwordFields, String otherFields) {
     Set<String> boundFields = new LinkedHashSet<>();
     addFields(boundFields, otherFields);
-    accounts.add(new Account(List.of(passwordFields.split(" ")), List.copyOf(boundFields)));
+    accounts.add(new AccountFields(List.of(passwordFields.split(" ")), List.copyOf(boundFields)));
     return markCredentials(passwordFields);
   }
 
@@ -195,7 +195,7 @@ public final class FieldRules {
     return Collections.unmodifiableSet(ignoredFields);
   }
 
-  public List<Account> accounts() {
+  public List<AccountFields> accounts() {
     return Collections.unmodifiableList(accounts);
   }
 
@@ -208,7 +208,7 @@ public final class FieldRules {
   public List<String> erasedPasswordFields(JsonObject earlierState, JsonObject laterState) {
     Set<String> erasedFields = new LinkedHashSet<>();
     Set<String> unsafeToRevertFields = new HashSet<>();
-    for (Account account : accounts) {
+    for (AccountFields account : accounts) {
       boolean isErased =
           account.passwordFields().stream().noneMatch(field -> isSet(laterState.get(field)))
               && differingFields(account.fieldsBoundToPassword(), earlierState, laterState)

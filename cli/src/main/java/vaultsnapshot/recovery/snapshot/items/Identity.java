@@ -182,10 +182,10 @@ public final class Identity {
    * group, because logins determine its members.
    */
   public List<String> memberIds() {
-    return kind == Kind.INTERNAL_GROUP ? storedMemberIds() : List.of();
+    return kind == Kind.INTERNAL_GROUP ? allMemberIds() : List.of();
   }
 
-  public List<String> storedMemberIds() {
+  public List<String> allMemberIds() {
     return isGroup() ? storedMessage.texts(GroupField.MEMBER_ENTITY_IDS) : List.of();
   }
 
@@ -241,26 +241,26 @@ public final class Identity {
   }
 
   /**
-   * Returns the {@link #loginKey} (mount accessor and name, ignoring case) of each of this
+   * Returns the {@link #aliasNameKey} (mount accessor and name, ignoring case) of each of this
    * identity's aliases.
    */
-  public List<String> loginKeys() {
-    return aliases().stream().map(this::loginKey).toList();
+  public List<String> aliasNameKeys() {
+    return aliases().stream().map(this::aliasNameKey).toList();
   }
 
   /**
    * Returns the values that no other identity's aliases may share: each alias's ID, and its {@code
-   * loginKey} (mount accessor and name).
+   * aliasNameKey} (mount accessor and name).
    */
-  List<String> aliasKeys() {
-    return Stream.concat(loginKeys().stream(), aliases().stream().map(Alias::id)).toList();
+  List<String> aliasIdsAndNameKeys() {
+    return Stream.concat(aliasNameKeys().stream(), aliases().stream().map(Alias::id)).toList();
   }
 
   /**
    * Returns a map key made of an alias's mount accessor and name, ignoring case as the server does.
    * No two entity aliases, and no two group aliases, may have the same key.
    */
-  public String loginKey(Alias alias) {
+  public String aliasNameKey(Alias alias) {
     return (isEntity() ? "entity " : "group ") + alias.accessorAndName().toLowerCase(Locale.ROOT);
   }
 
@@ -308,7 +308,7 @@ public final class Identity {
         aliases().stream()
             .map(alias -> alias.withOwnerId(newId).withId(alias.id().replace(id(), newId)));
     return withMessage(storedMessage.withTexts(idField(), List.of(newId)))
-        .withMemberIds(storedMemberIds().stream().map(ids).toList())
+        .withMemberIds(allMemberIds().stream().map(ids).toList())
         .withParentIds(parentIds().stream().map(ids).toList())
         .withAliases(aliases);
   }
@@ -514,7 +514,8 @@ public final class Identity {
    * change in the result leads from the later state back to this one.
    */
   public ItemComparison compareWithLater(Identity later) {
-    return ItemComparison.backward(toPartWithoutStorageKey(), later.toPartWithoutStorageKey());
+    return ItemComparison.laterToEarlier(
+        toPartWithoutStorageKey(), later.toPartWithoutStorageKey());
   }
 
   public ItemPart toPartWithoutStorageKey() {

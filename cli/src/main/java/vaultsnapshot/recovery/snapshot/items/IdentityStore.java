@@ -39,8 +39,8 @@ public final class IdentityStore {
     this.byId = byId;
     for (Identity identity : byId.values()) {
       byName.put(identity.nameKey(), identity);
-      identity.aliasKeys().forEach(key -> byAlias.put(key, identity));
-      for (String id : identity.storedMemberIds()) {
+      identity.aliasIdsAndNameKeys().forEach(key -> byAlias.put(key, identity));
+      for (String id : identity.allMemberIds()) {
         groupsByReferencedId.computeIfAbsent(id, _ -> new ArrayList<>()).add(identity);
       }
       for (String id : identity.parentIds()) {
@@ -94,7 +94,7 @@ public final class IdentityStore {
 
   /** Returns the sorted names of the entities in an internal or external group. */
   public Set<String> memberNames(Identity group) {
-    return group.storedMemberIds().stream()
+    return group.allMemberIds().stream()
         .flatMap(id -> get(id).stream())
         .map(Identity::name)
         .collect(Collectors.toCollection(TreeSet::new));
@@ -105,8 +105,8 @@ public final class IdentityStore {
    * state. Members are matched by ID.
    */
   public Set<String> commonMemberNames(Identity group, Identity olderGroup) {
-    Set<String> ids = new HashSet<>(group.storedMemberIds());
-    ids.retainAll(Set.copyOf(olderGroup.storedMemberIds()));
+    Set<String> ids = new HashSet<>(group.allMemberIds());
+    ids.retainAll(Set.copyOf(olderGroup.allMemberIds()));
     return memberNames(group.withMemberIds(ids));
   }
 
@@ -119,12 +119,13 @@ public final class IdentityStore {
       return identity;
     }
     Optional<Identity> currentGroup = get(identity.id());
-    if (currentGroup.isPresent() && currentGroup.get().loginKeys().equals(identity.loginKeys())) {
-      return identity.withMemberIds(currentGroup.get().storedMemberIds());
+    if (currentGroup.isPresent()
+        && currentGroup.get().aliasNameKeys().equals(identity.aliasNameKeys())) {
+      return identity.withMemberIds(currentGroup.get().allMemberIds());
     }
     Set<String> members = new LinkedHashSet<>();
-    for (String loginKey : identity.loginKeys()) {
-      findByAlias(loginKey).ifPresent(group -> members.addAll(group.storedMemberIds()));
+    for (String loginKey : identity.aliasNameKeys()) {
+      findByAlias(loginKey).ifPresent(group -> members.addAll(group.allMemberIds()));
     }
     return identity.withMemberIds(members);
   }
@@ -151,7 +152,7 @@ public final class IdentityStore {
 
   /**
    * Returns the entity or group that has the alias with this ID or login key. See {@link
-   * Identity#aliasKeys}.
+   * Identity#aliasIdsAndNameKeys}.
    */
   private Optional<Identity> findByAlias(String key) {
     return Optional.ofNullable(byAlias.get(key));
@@ -226,7 +227,7 @@ public final class IdentityStore {
     Set<String> ids = new HashSet<>();
     for (Identity identity : byId.values()) {
       List<Identity> holders = new ArrayList<>(findWithSameName(identity).stream().toList());
-      identity.aliasKeys().forEach(key -> findByAlias(key).ifPresent(holders::add));
+      identity.aliasIdsAndNameKeys().forEach(key -> findByAlias(key).ifPresent(holders::add));
       for (Identity holder : holders) {
         if (!holder.id().equals(identity.id())) {
           ids.addAll(List.of(identity.id(), holder.id()));

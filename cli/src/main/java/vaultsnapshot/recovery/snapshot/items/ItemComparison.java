@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * The differences between an earlier and a later state of a stored item.
  *
- * @param fieldChanges the changed fields, from the earlier to the later state for {@code forward},
- *     and the reverse for {@code backward}
+ * @param fieldChanges the changed fields, from the earlier to the later state for {@code
+ *     earlierToLater}, and the reverse for {@code laterToEarlier}
  * @param isRecreated whether the item was deleted and recreated under the same name
  */
 public record ItemComparison(List<FieldChange> fieldChanges, boolean isRecreated) {
@@ -15,7 +15,7 @@ public record ItemComparison(List<FieldChange> fieldChanges, boolean isRecreated
    * Compares an item with a later state of it. Each field change leads from the earlier state to
    * the later one.
    */
-  public static ItemComparison forward(ItemPart earlier, ItemPart later) {
+  public static ItemComparison earlierToLater(ItemPart earlier, ItemPart later) {
     return of(earlier, later, earlier, later);
   }
 
@@ -23,7 +23,7 @@ public record ItemComparison(List<FieldChange> fieldChanges, boolean isRecreated
    * Compares an item with a later state of it. Each field change leads from the later state back to
    * the earlier one.
    */
-  public static ItemComparison backward(ItemPart earlier, ItemPart later) {
+  public static ItemComparison laterToEarlier(ItemPart earlier, ItemPart later) {
     return of(earlier, later, later, earlier);
   }
 
@@ -31,10 +31,11 @@ public record ItemComparison(List<FieldChange> fieldChanges, boolean isRecreated
     RecordType type = later.type();
     List<FieldChange> fieldChanges =
         new ArrayList<>(type.fieldRules().changesBetween(from.fields(), to.fields()));
-    if (type.form() == RecordType.Form.IDENTITIES && Identity.hasRecreatedAliases(from, to)) {
+    if (type.form() == RecordType.RecordFormat.IDENTITIES
+        && Identity.hasRecreatedAliases(from, to)) {
       fieldChanges.add(FieldChange.of(Identity.ALIAS_IDS_FIELD, false));
     }
-    if (type.form() == RecordType.Form.OIDC_KEY
+    if (type.form() == RecordType.RecordFormat.OIDC_KEY
         && RecreationRule.lostSigningKeysEarly(earlier, later)) {
       fieldChanges.add(FieldChange.of("keys", true));
     }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvVersionReader;
 
@@ -83,8 +83,8 @@ public final class ItemPart {
   }
 
   /** Returns whether this is the item's main record, without which the item doesn't exist. */
-  public boolean isMain() {
-    return type.form() != Form.COMPANION && type.form() != Form.ROLE_ID;
+  public boolean isMainRecord() {
+    return type.form() != RecordFormat.COMPANION && type.form() != RecordFormat.ROLE_ID;
   }
 
   /** Returns whether the item is a KV secret that has no readable newest version. */
@@ -153,7 +153,7 @@ public final class ItemPart {
    * such as an OIDC key's public keys, or the password of an Active Directory role.
    */
   List<String> extraStorageKeys() {
-    if (type.form() == Form.OIDC_KEY) {
+    if (type.form() == RecordFormat.OIDC_KEY) {
       return oidcKeyIds().stream()
           .map(keyId -> parsedKey.mountStoragePrefix() + "oidc_tokens/public_keys/" + keyId)
           .toList();
@@ -184,13 +184,13 @@ public final class ItemPart {
    * an item that was deleted and recreated under the same name.
    */
   public String nameKey() {
-    if (type.form() == Form.MFA_METHOD || type.form() == Form.MFA_ENFORCEMENT) {
+    if (type.form() == RecordFormat.MFA_METHOD || type.form() == RecordFormat.MFA_ENFORCEMENT) {
       String mfaName = Json.text(fields, "name").orElse("");
       return mfaName.isEmpty() ? id : parsedKey.mountStoragePrefix() + type.form() + " " + mfaName;
     }
     String name = path.substring(parsedKey.mountPath().length());
     return parsedKey.mountStoragePrefix()
-        + (type.form() == Form.IDENTITIES ? name.toLowerCase(Locale.ROOT) : name);
+        + (type.form() == RecordFormat.IDENTITIES ? name.toLowerCase(Locale.ROOT) : name);
   }
 
   /** Returns the storage key of the KV engine's salt, which {@link #versionKeys} needs. */
@@ -208,7 +208,7 @@ public final class ItemPart {
     String prefix = Json.text(fields, "secret_id_prefix").orElse("");
     String name = parsedKey.relativeKey().substring(parsedKey.relativeKey().indexOf('/') + 1);
     return Json.text(fields, "hmac_key")
-        .filter(key -> type.form() == Form.APP_ROLE && !key.isEmpty())
+        .filter(key -> type.form() == RecordFormat.APP_ROLE && !key.isEmpty())
         .map(key ->
             parsedKey.mountStoragePrefix()
                 + (prefix.isEmpty() ? "secret_id/" : prefix)

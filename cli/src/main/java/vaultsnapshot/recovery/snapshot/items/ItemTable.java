@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Namespace;
-import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /**
@@ -43,16 +43,16 @@ public final class ItemTable {
    */
   static final String VAULT_SYSTEM_KIND = "system of Vault";
 
-  public static final RecordType UNKNOWN = row(Form.UNKNOWN, ".*", "$0");
-  static final RecordType LOCKED = row(Form.LOCKED, ".*", "/");
+  public static final RecordType UNKNOWN = row(RecordFormat.UNKNOWN, ".*", "$0");
+  static final RecordType LOCKED = row(RecordFormat.LOCKED, ".*", "/");
   public static final RecordType TUNING =
-      row(Form.TUNING, "", "")
+      row(RecordFormat.TUNING, "", "")
           .showing("options.version config.listing_visibility plugin_version")
           .showingDurations("config.default_lease_ttl config.max_lease_ttl")
           .withUserMap("options")
           .ignoring("path tainted running_plugin_version running_sha256 mount_state namespace_id");
   static final RecordType IDENTITIES =
-      row(Form.IDENTITIES, "packer/((group|local-aliases)/)?buckets/.+", "")
+      row(RecordFormat.IDENTITIES, "packer/((group|local-aliases)/)?buckets/.+", "")
           .showing("name policies disabled type members parent_groups aliases")
           .withCredentials("mfa_secrets")
           .ignoring(Identity.ALIAS_IDS_FIELD);
@@ -91,14 +91,14 @@ public final class ItemTable {
 
   private static List<RecordType> coreRows() {
     return List.of(
-        row(Form.MOUNTS, "core/(local-)?(mounts|auth)(/.*)?", "").showing("path tainted"),
-        row(Form.AUDIT_DEVICES, "core/(local-)?audit(/.*)?", "/sys/audit/")
+        row(RecordFormat.MOUNTS, "core/(local-)?(mounts|auth)(/.*)?", "").showing("path tainted"),
+        row(RecordFormat.AUDIT_DEVICES, "core/(local-)?audit(/.*)?", "/sys/audit/")
             .showing("type")
             .ignoring("uuid accessor backend_aware_uuid namespace_id"),
-        row(Form.NAMESPACE, "core/namespaces/.+", "/sys/namespaces/")
+        row(RecordFormat.NAMESPACE, "core/namespaces/.+", "/sys/namespaces/")
             .showing("tainted locked manually_sealed")
             .withCredentials("unlock_key"),
-        row(Form.AUTOPILOT, Autopilot.STORAGE_KEY, "/sys/" + Autopilot.API_PATH)
+        row(RecordFormat.AUTOPILOT, Autopilot.STORAGE_KEY, "/sys/" + Autopilot.API_PATH)
             .showing("cleanup_dead_servers min_quorum max_trailing_logs last_contact_threshold")
             .showing("dead_server_last_contact_threshold server_stabilization_time")
             .withDefaults(Autopilot.defaults()),
@@ -112,10 +112,10 @@ public final class ItemTable {
             BOOKKEEPING_CATEGORY),
         routine("core/raft/(tls|autopilot/state)|audit/[^/]+/salt", BOOKKEEPING_CATEGORY),
         row(
-            Form.SEAL,
+            RecordFormat.SEAL,
             "core/(hsm/.*|(seal|recovery)-config|recovery-key|shamir-kek|master|root-key)",
             "$0"),
-        row(Form.CORE, "core/.*", "$0"));
+        row(RecordFormat.CORE, "core/.*", "$0"));
   }
 
   private static List<RecordType> systemRows() {
@@ -123,7 +123,7 @@ public final class ItemTable {
         jsonWithTokenSettings("token/roles/(.+)", "/auth/token/roles/$1")
             .showing("allowed_policies disallowed_policies orphan renewable")
             .showing("allowed_policies_glob disallowed_policies_glob"),
-        row(Form.ENGINE_KEY, "token/salt", "$0"),
+        row(RecordFormat.ENGINE_KEY, "token/salt", "$0"),
         routine("token/.*", "tokens"),
         routine("expire/.*", "leases"),
         routine("(counters|billing)/.*", "counters"),
@@ -167,15 +167,15 @@ public final class ItemTable {
         settings("config/cors", "$0").showing("enabled allowed_origins"),
         settings("audited-headers-config/.*", "config/auditing/request-headers"),
         settings("uiconfig", "config/ui/headers"),
-        row(Form.COMPANION, "uiconfig_plaintext", "config/ui/headers"),
-        row(Form.MFA_METHOD, "login-mfa/method/(.+)", "/identity/mfa/method/$1")
+        row(RecordFormat.COMPANION, "uiconfig_plaintext", "config/ui/headers"),
+        row(RecordFormat.MFA_METHOD, "login-mfa/method/(.+)", "/identity/mfa/method/$1")
             .showing("name")
             .withExtraRecord("mfa/totpkeys/$1/"),
         // The entities' TOTP keys count as routine, because a change to one also shows in its
         // entity's mfa_secrets.
         routine("mfa/totpkeys/.*", "MFA keys"),
         row(
-                Form.MFA_ENFORCEMENT,
+                RecordFormat.MFA_ENFORCEMENT,
                 "login-mfa/enforcement/(.+)",
                 "/identity/mfa/login-enforcement/$1")
             .showing("mfa_method_ids auth_method_accessors auth_method_types")
@@ -190,7 +190,7 @@ public final class ItemTable {
         routine("oidc_tokens/public_keys/.*", BOOKKEEPING_CATEGORY),
         routine("casesensitivity", BOOKKEEPING_CATEGORY),
         settings("oidc_tokens/config/?", "oidc/config"),
-        row(Form.OIDC_KEY, "oidc_tokens/named_keys/(.+)", "oidc/key/$1")
+        row(RecordFormat.OIDC_KEY, "oidc_tokens/named_keys/(.+)", "oidc/key/$1")
             .showing("signing_algorithm")
             .showingDurations("rotation_period verification_ttl")
             .withRotatedCredentials("key_ring signing_key next_signing_key next_rotation")
@@ -239,7 +239,7 @@ public final class ItemTable {
    */
   public static boolean isSettingsPath(Mount mount, String path) {
     return ROWS.getOrDefault(kindOf(mount), List.of()).stream()
-        .filter(row -> row.form() == Form.SETTINGS)
+        .filter(row -> row.form() == RecordFormat.SETTINGS)
         .anyMatch(row ->
             row.pathTemplate().equals("$0") ? row.matches(path) : row.pathTemplate().equals(path));
   }
@@ -258,7 +258,8 @@ public final class ItemTable {
             "",
             relativeKey + placeholderName);
     String path = parsedKey.itemName();
-    return parsedKey.type().form() == Form.JSON || parsedKey.type().form() == Form.SETTINGS
+    return parsedKey.type().form() == RecordFormat.JSON
+            || parsedKey.type().form() == RecordFormat.SETTINGS
         ? path.substring(0, path.length() - placeholderName.length())
         : relativeKey;
   }

@@ -34,7 +34,7 @@ public final class OidcClients {
       throws IOException {
     Map<String, OidcClients> clientsByMountPrefix = new HashMap<>();
     for (ItemPart part : parts) {
-      if (part.type().form() == RecordType.Form.OIDC_KEY) {
+      if (part.type().form() == RecordType.RecordFormat.OIDC_KEY) {
         String prefix = part.parsedKey().mountStoragePrefix();
         part.oidcClients =
             clientsByMountPrefix.containsKey(prefix)

@@ -95,7 +95,7 @@ public record ParsedStorageKey(
    * the key's versions.
    */
   public boolean isTransitArchive() {
-    return type.form() == RecordType.Form.COMPANION && relativeKey.startsWith("archive/");
+    return type.form() == RecordType.RecordFormat.COMPANION && relativeKey.startsWith("archive/");
   }
 
   public boolean belongsToAuthMethod() {

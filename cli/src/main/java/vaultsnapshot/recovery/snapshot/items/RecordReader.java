@@ -152,7 +152,7 @@ public final class RecordReader {
       String prefix = parsedKey.mountStoragePrefix() + mount.storagePrefix();
       JsonObject mountFields = Json.of("path", path, "tainted", mount.isTainted());
       ItemPart part = new ItemPart(parsedKey, parsedKey.type(), prefix, path, mountFields);
-      part.isCreatedByServer = mount.existsInEveryNamespace();
+      part.isCreatedByServer = mount.isDefaultMount();
       String tunePath = (mount.isAuthMethod() ? "sys/" : "sys/mounts/") + mount.path() + "tune";
       ItemPart tuning =
           new ItemPart(
@@ -160,7 +160,7 @@ public final class RecordReader {
               ItemTable.TUNING,
               "tuning " + prefix,
               parsedKey.namespace() + tunePath,
-              UpgradeRules.withLocationHeader(entry));
+              UpgradeRules.withLocationHeaderAllowed(entry));
       tuning.tunedMountPath = Optional.of(path);
       parts.addAll(List.of(part, tuning));
     }

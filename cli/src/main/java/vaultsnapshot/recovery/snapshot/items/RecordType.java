@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * with {@code a.b} for a nested field.
  */
 public final class RecordType {
-  private final Form form;
+  private final RecordFormat form;
 
   /** Matches the records' storage keys, relative to their mount's prefix. */
   private final Pattern keyPattern;
@@ -34,7 +34,7 @@ public final class RecordType {
   private boolean callsExternalSystemOnRead;
 
   /** How a record is encoded, and what it contributes to its item. */
-  public enum Form {
+  public enum RecordFormat {
     /** An ordinary item, such as a role, that is stored as one JSON record. */
     JSON,
     /**
@@ -166,26 +166,26 @@ public final class RecordType {
     }
   }
 
-  private RecordType(Form form, String keyRegex, String pathTemplate) {
+  private RecordType(RecordFormat form, String keyRegex, String pathTemplate) {
     this.form = form;
     this.keyPattern = Pattern.compile(keyRegex, Pattern.DOTALL);
     this.pathTemplate = pathTemplate;
   }
 
-  static RecordType row(Form form, String keyRegex, String pathTemplate) {
+  static RecordType row(RecordFormat form, String keyRegex, String pathTemplate) {
     return new RecordType(form, keyRegex, pathTemplate);
   }
 
   static RecordType json(String keyRegex, String pathTemplate) {
-    return row(Form.JSON, keyRegex, pathTemplate);
+    return row(RecordFormat.JSON, keyRegex, pathTemplate);
   }
 
   static RecordType settings(String keyRegex, String pathTemplate) {
-    return row(Form.SETTINGS, keyRegex, pathTemplate);
+    return row(RecordFormat.SETTINGS, keyRegex, pathTemplate);
   }
 
   static RecordType routine(String keyRegex, String category) {
-    return row(Form.NOISE, keyRegex, category);
+    return row(RecordFormat.NOISE, keyRegex, category);
   }
 
   /**
@@ -203,10 +203,10 @@ public final class RecordType {
    * token_*} settings, which may be displayed.
    */
   static RecordType jsonWithTokenSettings(String keyRegex, String pathTemplate) {
-    return jsonWithTokenSettings(Form.JSON, keyRegex, pathTemplate);
+    return jsonWithTokenSettings(RecordFormat.JSON, keyRegex, pathTemplate);
   }
 
-  static RecordType jsonWithTokenSettings(Form form, String keyRegex, String pathTemplate) {
+  static RecordType jsonWithTokenSettings(RecordFormat form, String keyRegex, String pathTemplate) {
     return row(form, keyRegex, pathTemplate)
         .showing("token_policies policies Policies token_bound_cidrs token_num_uses")
         .showing("token_no_default_policy")
@@ -335,7 +335,7 @@ public final class RecordType {
     return this;
   }
 
-  public Form form() {
+  public RecordFormat form() {
     return form;
   }
 
@@ -356,7 +356,7 @@ public final class RecordType {
    */
   public boolean canDetectRecreation() {
     return form.isStoredById()
-        || (!recreationRule.equals(RecreationRule.UNDETECTABLE) && form != Form.OIDC_KEY);
+        || (!recreationRule.equals(RecreationRule.UNDETECTABLE) && form != RecordFormat.OIDC_KEY);
   }
 
   /**

@@ -9,7 +9,7 @@ import java.util.Set;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
@@ -49,7 +49,7 @@ public final class StorageKeyParser {
             new OwningMount(
                 FullPath.of(path, mount.path()).text(),
                 ItemTable.kindOf(mount),
-                mount.existsInEveryNamespace(),
+                mount.isDefaultMount(),
                 mount.isSelfContained());
         mountsByPrefix.put(namespace.storagePrefixOf(mount), owner);
         mountsByAccessor.put(Json.text(mount.tableEntry(), "accessor").orElse(""), owner);
@@ -75,7 +75,7 @@ public final class StorageKeyParser {
     RecordType type =
         ItemTable.findRow(owner == null ? ItemTable.NO_MOUNT_KIND : owner.kind(), relativeKey);
     return new ParsedStorageKey(
-        isReadable || type.form() == Form.NOISE ? type : ItemTable.LOCKED,
+        isReadable || type.form() == RecordFormat.NOISE ? type : ItemTable.LOCKED,
         namespace,
         owner == null ? "sys/raw/" + namespacePrefix : owner.path(),
         isWorkflow ? namespacePrefix + "sys/" : prefix,

@@ -145,7 +145,7 @@ public final class StoredItem {
 
   private void add(ItemPart part, byte[] content) {
     records.put(part.parsedKey().storageKey(), content);
-    if (part.isMain()) {
+    if (part.isMainRecord()) {
       mainPart = Optional.of(part);
     } else {
       companionFieldsByKey.put(part.parsedKey().storageKey(), part.fields());
@@ -292,7 +292,7 @@ public final class StoredItem {
   public List<String> credentialsLostIn(StoredItem later) {
     List<String> lostCredentials =
         new ArrayList<>(
-            ItemComparison.forward(mainPart.orElseThrow(), later.mainPart.orElseThrow())
+            ItemComparison.earlierToLater(mainPart.orElseThrow(), later.mainPart.orElseThrow())
                 .changedCredentialNames());
     Set<String> allSecretIdKeys = secretIdKeys(_ -> true);
     Set<String> possiblySpentKeys = secretIdKeysPossiblySpentBy(later);
@@ -324,12 +324,12 @@ public final class StoredItem {
 
   /** Returns whether a later item is the same item, and not one recreated under its name. */
   public boolean isSameItemAs(StoredItem later) {
-    return !ItemComparison.forward(mainPart.orElseThrow(), later.mainPart.orElseThrow())
+    return !ItemComparison.earlierToLater(mainPart.orElseThrow(), later.mainPart.orElseThrow())
         .isRecreated();
   }
 
   /** Returns whether the item is a config record, whose defaults apply if it is missing. */
   public boolean isSettings() {
-    return parsedKey().type().form() == RecordType.Form.SETTINGS;
+    return parsedKey().type().form() == RecordType.RecordFormat.SETTINGS;
   }
 }

@@ -19,7 +19,7 @@ import vaultsnapshot.core.text.Json;
  *   <tr><td>OpenBao 2.7<td>adds an empty {@code external_key_ref} to each version of a transit key
  *       <td>{@link #withoutUnsetFields}
  *   <tr><td>Vault 2.0<td>allows the header {@code Location} in {@code identity/}
- *       <td>{@link #withLocationHeader}
+ *       <td>{@link #withLocationHeaderAllowed}
  * </table>
  */
 public final class UpgradeRules {
@@ -67,7 +67,7 @@ public final class UpgradeRules {
    *
    * @param entry a mount's JSON, from the stored mount table or from the API
    */
-  public static JsonObject withLocationHeader(JsonObject entry) {
+  public static JsonObject withLocationHeaderAllowed(JsonObject entry) {
     if (!Json.text(entry, "type").orElse("").matches("(ns_)?identity")) {
       return entry;
     }

@@ -191,7 +191,7 @@ public record KvSecretReader(Namespace namespace) {
     } else if (includesPrefix) {
       new KvVersionReader(namespace, mount).read(filter, receiver);
     } else {
-      new KvVersionReader(namespace, mount).readNamed(names, filter, receiver);
+      new KvVersionReader(namespace, mount).scanByName(names, filter, receiver);
     }
   }
 
@@ -240,7 +240,7 @@ public record KvSecretReader(Namespace namespace) {
     List<LazyContent<KvSecret>> found = new ArrayList<>();
     if (mount.isVersioned()) {
       new KvVersionReader(namespace, mount)
-          .readNamed(
+          .scanByName(
               List.of(name),
               (metadata, _) ->
                   metadata.name().equals(name)

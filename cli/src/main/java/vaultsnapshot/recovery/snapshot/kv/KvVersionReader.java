@@ -64,7 +64,7 @@ public final class KvVersionReader {
    * directly where possible. Otherwise the filter sees all of the engine's secrets, so it must
    * reject those that aren't named.
    */
-  void readNamed(
+  void scanByName(
       Collection<String> names, VersionFilter filter, LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
     Set<String> keys = new HashSet<>();

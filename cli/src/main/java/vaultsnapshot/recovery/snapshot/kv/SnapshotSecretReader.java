@@ -51,7 +51,7 @@ public final class SnapshotSecretReader {
     KvMount engine = KvMount.of(mount.entry(), namespace).orElseThrow();
     if (engine.isVersioned()) {
       new KvVersionReader(namespace, engine)
-          .readNamed(
+          .scanByName(
               List.of(name),
               (metadata, takenAt) -> {
                 if (metadata.name().equals(name)) {

@@ -36,10 +36,10 @@ public final class Leases {
     snapshot.scan(
         namespacesByLeasePrefix.keySet(),
         (key, content) -> {
-          int id = key.indexOf(STORAGE_PREFIX) + STORAGE_PREFIX.length();
+          int idStart = key.indexOf(STORAGE_PREFIX) + STORAGE_PREFIX.length();
           String namespace =
-              Objects.requireNonNull(namespacesByLeasePrefix.get(key.substring(0, id)));
-          receiver.accept(read(namespace, key.substring(id), content.read()));
+              Objects.requireNonNull(namespacesByLeasePrefix.get(key.substring(0, idStart)));
+          receiver.accept(read(namespace, key.substring(idStart), content.read()));
         });
   }
 

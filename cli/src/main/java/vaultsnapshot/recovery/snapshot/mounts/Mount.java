@@ -100,7 +100,7 @@ public record Mount(String table, JsonObject tableEntry) {
    * Returns whether the server creates this mount in every namespace, as it does {@code sys/} and
    * {@code auth/token/}.
    */
-  public boolean existsInEveryNamespace() {
+  public boolean isDefaultMount() {
     return !isUserMounted() || typeWithoutNsPrefix().equals("token");
   }
 

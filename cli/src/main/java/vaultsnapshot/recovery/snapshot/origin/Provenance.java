@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.seal.SealKeys;
  * @param hasSameClusterId whether the snapshot has the cluster's ID
  */
 public record Provenance(Proof proof, boolean isAuthentic, boolean hasSameClusterId) {
-  public enum Verdict {
+  public enum Origin {
     RUNNING_CLUSTER,
     /** The cluster is a copy of the cluster that took the snapshot. */
     COPY_SOURCE,
@@ -63,16 +63,16 @@ public record Provenance(Proof proof, boolean isAuthentic, boolean hasSameCluste
     return new Provenance(proof, isAuthentic, hasSameClusterId);
   }
 
-  public Verdict verdict() {
+  public Origin verdict() {
     return switch (proof) {
-      case ENCRYPTION_KEY, SEAL_KEY -> Verdict.RUNNING_CLUSTER;
-      case DERIVED_KEY -> Verdict.COPY_SOURCE;
-      case NONE -> Verdict.UNRELATED;
+      case ENCRYPTION_KEY, SEAL_KEY -> Origin.RUNNING_CLUSTER;
+      case DERIVED_KEY -> Origin.COPY_SOURCE;
+      case NONE -> Origin.UNRELATED;
     };
   }
 
   public boolean isFromRunningCluster() {
-    return verdict() == Verdict.RUNNING_CLUSTER;
+    return verdict() == Origin.RUNNING_CLUSTER;
   }
 
   /** Returns whether the snapshot's stored records may be merged into the running cluster. */
@@ -87,7 +87,7 @@ public record Provenance(Proof proof, boolean isAuthentic, boolean hasSameCluste
 
   /** Returns whether the snapshot has the cluster's ID, although no key ties it to the cluster. */
   public boolean hasUnprovenClusterId() {
-    return hasSameClusterId && verdict() == Verdict.UNRELATED;
+    return hasSameClusterId && verdict() == Origin.UNRELATED;
   }
 
   private static boolean areChecksumsSealedByCluster(OpenSnapshot cluster, OpenSnapshot snapshot)

@@ -30,8 +30,8 @@ public final class ItemPaths {
         storagePrefixes,
         (key, content) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
-          RecordType.Form form = parsedKey.type().form();
-          if (form.isStoredById() || form == RecordType.Form.KV_METADATA) {
+          RecordType.RecordFormat form = parsedKey.type().form();
+          if (form.isStoredById() || form == RecordType.RecordFormat.KV_METADATA) {
             RecordReader.read(parsedKey, content.read(), takenAt)
                 .forEach(part -> visitor.accept(part.path(), part.id()));
           } else if (form.isUserItem()) {

@@ -14,7 +14,7 @@ public record PathCorrection(String typedPath, FullPath correctedPath, Kind kind
     /** A KV v2 path whose only difference is the API's {@code data/} or {@code metadata/}. */
     KV_API_PATH,
     /** Any other API endpoint, or a policy's glob. */
-    ENDPOINT,
+    ENDPOINT_OR_GLOB,
     URL,
     /** An SSH engine's {@code config/ca}, which is several items in OpenBao. */
     SSH_CA
@@ -35,7 +35,7 @@ public record PathCorrection(String typedPath, FullPath correctedPath, Kind kind
     String instruction =
         (isReachableFrom(namespace) ? "use " : "unset VAULT_NAMESPACE and use ") + path;
     return switch (kind) {
-      case KV_API_PATH, ENDPOINT ->
+      case KV_API_PATH, ENDPOINT_OR_GLOB ->
           "If %s is from a policy or an API request, %s instead."
               .formatted(Printable.shellWord(typedPath), instruction);
       case URL ->

@@ -68,7 +68,7 @@ record PathCorrector(Map<String, String> mountKinds, String namespace, boolean i
             new PathCorrection(
                 typedPath,
                 new FullPath(intendedPath),
-                isKvApiPath ? Kind.KV_API_PATH : Kind.ENDPOINT));
+                isKvApiPath ? Kind.KV_API_PATH : Kind.ENDPOINT_OR_GLOB));
   }
 
   private Optional<String> pathFromApiUrl(VaultUrl url) {

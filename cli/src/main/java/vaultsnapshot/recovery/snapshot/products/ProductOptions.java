@@ -174,7 +174,7 @@ public final class ProductOptions {
    * @param apiPath the corresponding API path, relative to the mount
    */
   public record EntryKind(String mountType, String keyOrPrefix, String apiPath) {
-    boolean contains(MountEntry entry) {
+    boolean contains(MountStorageEntry entry) {
       // The oidc auth method is jwt under another name, so it has the same options.
       boolean hasType =
           entry.mount().typeWithoutNsPrefix().replaceFirst("^oidc$", "jwt").equals(mountType);
@@ -215,7 +215,7 @@ public final class ProductOptions {
    * Returns the kind of a storage entry, or nothing if such entries have no options that the target
    * product lacks.
    */
-  public static Optional<EntryKind> entryKindOf(boolean targetIsOpenBao, MountEntry entry) {
+  public static Optional<EntryKind> entryKindOf(boolean targetIsOpenBao, MountStorageEntry entry) {
     return optionsOnlyIn(!targetIsOpenBao).stream()
         .map(Option::entryKind)
         .filter(entryKind -> entryKind.contains(entry))
@@ -277,7 +277,7 @@ public final class ProductOptions {
   }
 
   private static Predicate<JsonObject> mayListMoreIn(boolean isOpenBao) {
-    return policyMatches(text -> ListingRules.mayAllowMoreIn(isOpenBao, text));
+    return policyMatches(text -> ListPermissionCheck.mayAllowMoreIn(isOpenBao, text));
   }
 
   private static boolean hasPkiTemplate(JsonObject role) {

@@ -69,7 +69,7 @@ public final class UnpackedArchive {
       stateFile.requireSpace(sizeBytes);
       unknownContent =
           ArchiveVerifier.unpack(
-              reader, stateFile, MAX_KEY_BYTES + MAX_HEADERS_BYTES, this::addToIndex);
+              reader, stateFile, MAX_KEY_BYTES + MAX_HEADERS_BYTES, this::checkAndIndex);
       metaJson = reader.metaJson();
       time = reader.time();
       sums = reader.readSums();
@@ -77,7 +77,7 @@ public final class UnpackedArchive {
     }
   }
 
-  private void addToIndex(EntryHead entry, long offset, long entryBytes) throws IOException {
+  private void checkAndIndex(EntryHead entry, long offset, long entryBytes) throws IOException {
     EntryLimit.requireWithinLimit(entryBytes);
     orderCheck.add(entry, entryBytes);
     if (offset >= nextIndexedOffset) {

@@ -9,7 +9,7 @@ public sealed interface UnsealNotice {
    * An external seal key, such as a KMS key, is about to be used. Its name can come from the
    * snapshot, which could be forged, so the user must check that it is the cluster's key.
    */
-  record UsesServiceKey(String name) implements UnsealNotice {}
+  record UsesExternalKey(String name) implements UnsealNotice {}
 
   /**
    * A newer snapshot's keyring doesn't decrypt an older snapshot, so the older snapshot's own seal

@@ -79,11 +79,11 @@ public record ApiComparer(LiveMount liveMount, SourceAndTargetProducts products)
    */
   public LiveComparison compareSettings(RecordType type, NamespacedMount mount, JsonObject fields)
       throws IOException, InterruptedException {
-    if (type.form() == RecordType.Form.TUNING) {
+    if (type.form() == RecordType.RecordFormat.TUNING) {
       return MountSettings.compare(
           new Mount(mount.entry().table(), type.fieldRules().unflatten(fields)), liveMount);
     }
-    String name = type.form() == RecordType.Form.AUTOPILOT ? Autopilot.API_PATH : "config";
+    String name = type.form() == RecordType.RecordFormat.AUTOPILOT ? Autopilot.API_PATH : "config";
     JsonObject fieldsWithDefaults = type.fieldRules().defaults();
     fieldsWithDefaults.asMap().putAll(fields.asMap());
     return new JsonItem(

@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.compare.IdScanner;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.plan.FieldDiffs;
-import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.tasks.Receiver;
 
@@ -61,7 +61,7 @@ public final class JsonItem {
           JsonObject live = engine.read(targetPath).orElse(Json.of());
           boolean isUntouched =
               !engine.exists() && rules.differingFields(live, Json.of()).isEmpty();
-          State stateIfDifferent = isUntouched ? State.MISSING : State.LOSES_VALUE;
+          State stateIfDifferent = isUntouched ? State.MISSING : State.WOULD_DESTROY_VALUE;
           return compare(
               Optional.of(live), stateIfDifferent, body -> engine.write(targetPath, body));
         },
@@ -101,7 +101,7 @@ public final class JsonItem {
     return Difference.ofFields(stateIfDifferent, FieldDiffs.between(rules, live, supportedFields))
         .withLiveValuesHashed(replacedValues)
         .withOmissions(
-            IntendedOmission.UNSUPPORTED_FIELDS.noteListIfAny(
+            OmissionReason.UNSUPPORTED_FIELDS.noteListIfAny(
                 rules.differingFields(wanted, supportedFields)));
   }
 

@@ -74,7 +74,7 @@ public record KvVersionLimits(
    * Returns how long after its creation Vault deletes a new version, or empty if it never does.
    * This is the shorter of the secret's and the engine's {@code delete_version_after}.
    */
-  public static Optional<Duration> lifetime(JsonObject own, JsonObject engineConfig) {
+  public static Optional<Duration> versionLifetime(JsonObject own, JsonObject engineConfig) {
     return lifetimeText(own, engineConfig).map(KvVersionLimits::parseDuration);
   }
 
@@ -99,7 +99,7 @@ public record KvVersionLimits(
   }
 
   /** Returns whether the secret keeps only one version under its current or its wanted settings. */
-  boolean keepsOneVersion() {
+  boolean hasLimitOfOne() {
     return effectiveMaxVersions(currentSettings) == 1 || effectiveMaxVersions(wantedSettings) == 1;
   }
 
@@ -109,7 +109,7 @@ public record KvVersionLimits(
    * unknown.
    */
   public boolean losesCurrentVersion() {
-    return engineConfig.isEmpty() ? keepsOneVersion() : effectiveMaxVersions(wantedSettings) == 1;
+    return engineConfig.isEmpty() ? hasLimitOfOne() : effectiveMaxVersions(wantedSettings) == 1;
   }
 
   /**
@@ -119,7 +119,7 @@ public record KvVersionLimits(
    */
   public boolean surelyKeepsCurrentVersion(Task<ServerVersion> readServerVersion)
       throws IOException, InterruptedException {
-    if (keepsOneVersion() || isMaxVersionsUnknown()) {
+    if (hasLimitOfOne() || isMaxVersionsUnknown()) {
       return false;
     }
     long own = Json.wholeNumber(wantedSettings, "max_versions").orElse(0L);

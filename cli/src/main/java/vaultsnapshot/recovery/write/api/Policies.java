@@ -14,11 +14,11 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.AccessGain;
 import vaultsnapshot.recovery.apply.Phase;
-import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.LiveComparison;
-import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
@@ -88,7 +88,7 @@ public record Policies(LiveMount systemMount, SourceAndTargetProducts products) 
    * write.
    */
   public static List<WriteStep> steps(
-      String namespace, PlannedChange change, Probe probe, OperatorAccess operator) {
+      String namespace, PlannedChange change, WriteProbe probe, OperatorAccess operator) {
     String name = change.path().text().substring(pathOf(namespace, "").text().length());
     return List.of(
         WriteStep.ofCheck(namespace, List.of(change), probe),
@@ -112,7 +112,7 @@ public record Policies(LiveMount systemMount, SourceAndTargetProducts products) 
         receiver.accept(
             new ApiItem(name, targetPath -> compareStored(targetPath, stored))
                 .withOmissions(() ->
-                    IntendedOmission.UNSUPPORTED_FIELDS.noteListIfAny(
+                    OmissionReason.UNSUPPORTED_FIELDS.noteListIfAny(
                         StoredFields.findUnknownFields(KNOWN_FIELDS, stored)))
                 .withOmissions(() -> products.lostOptionNotes(ProductOptions.POLICY, stored)));
       }
@@ -185,7 +185,7 @@ public record Policies(LiveMount systemMount, SourceAndTargetProducts products) 
         new JsonItem(
                 wanted,
                 FieldRules.forApiFormat().markPolicyText("policy").ignore("name version modified"))
-            .compare(live, State.LOSES_VALUE, _ -> systemMount.write(targetPath, body));
+            .compare(live, State.WOULD_DESTROY_VALUE, _ -> systemMount.write(targetPath, body));
     Optional<String> expiration = Json.text(wanted, EXPIRATION);
     return live.isEmpty() && expiration.isPresent()
         ? comparison.withDifference(

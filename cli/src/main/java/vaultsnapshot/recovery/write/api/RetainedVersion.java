@@ -14,8 +14,8 @@ import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.Phase;
-import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
@@ -138,7 +138,7 @@ public final class RetainedVersion {
 
   private Optional<WritePlan> planRollback() throws IOException, InterruptedException {
     Optional<JsonObject> value = read(number);
-    if (value.isEmpty() || mayBeRounded(value.get()) || secret.currentLimits().keepsOneVersion()) {
+    if (value.isEmpty() || mayBeRounded(value.get()) || secret.currentLimits().hasLimitOfOne()) {
       return Optional.empty();
     }
     Difference difference = describeRollback(value.get());
@@ -213,15 +213,15 @@ public final class RetainedVersion {
   }
 
   /** Reads the secret's state. This runs before the write, and again afterwards. */
-  private Probe.ItemState probe(IoRunnable write, WriteCheck check)
+  private WriteProbe.ItemState probe(IoRunnable write, WriteCheck check)
       throws IOException, InterruptedException {
     engine.requireUnchanged();
     KvVersionLimits.requireAsPlanned(engine, secret.currentLimits().engineConfig());
     Optional<JsonObject> metadata = engine.read("metadata/" + name);
     if (metadata.equals(secret.metadata())) {
-      return new Probe.Pending(write);
+      return new WriteProbe.Pending(write);
     }
-    return check.isDone(new SecretVersions(metadata)) ? Probe.DONE : Probe.CHANGED;
+    return check.isDone(new SecretVersions(metadata)) ? WriteProbe.DONE : WriteProbe.CHANGED;
   }
 
   private void rollBack(JsonObject value) throws IOException, InterruptedException {

@@ -13,9 +13,9 @@ import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.FieldDiffs;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.kv.KvSecret;
 
@@ -77,7 +77,7 @@ public final class SecretComparer {
     // off. Existing saved plans say so, and an undelete would make them outdated.
     return selectedBy == SelectedBy.EXACT_PATH
         && isCurrentVersion
-        && KvVersionLimits.lifetime(wanted.settings(), Json.of()).isEmpty()
+        && KvVersionLimits.versionLifetime(wanted.settings(), Json.of()).isEmpty()
         && liveSecret.canUndelete();
   }
 
@@ -111,7 +111,8 @@ public final class SecretComparer {
     notes.add(losesValue ? SideEffect.LOSES_VALUE.note() : liveSecret.keptVersionNote(limits));
     // Raising max_versions from 1 also requires --overwrite, because a revert would set it back
     // to 1 and evict the older versions.
-    State state = losesValue || limits.keepsOneVersion() ? State.LOSES_VALUE : State.DIFFERENT;
+    State state =
+        losesValue || limits.hasLimitOfOne() ? State.WOULD_DESTROY_VALUE : State.DIFFERENT;
     JsonObject currentFields = value.get() instanceof JsonObject object ? object : new JsonObject();
     return Difference.of(state, notes)
         .withFields(
@@ -136,7 +137,7 @@ public final class SecretComparer {
     } else if (deletionTime.isPresent() && keepsSettings) {
       // A new version would expire too, so only warn.
       return Difference.of(
-          State.SAME, List.of(IntendedOmission.SCHEDULED_DELETION.note(deletionTime.get())));
+          State.SAME, List.of(OmissionReason.SCHEDULED_DELETION.note(deletionTime.get())));
     } else if (deletionTime.isPresent()) {
       notes.add(SideEffect.REPLACES_EXPIRING_VERSION.note());
     }

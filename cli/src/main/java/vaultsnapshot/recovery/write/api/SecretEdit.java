@@ -168,8 +168,8 @@ public final class SecretEdit {
 
   /** KV v1 has no history, so the write destroys the current value. */
   private static Difference describeKvV1Write(Optional<JsonObject> currentValue, List<Note> notes) {
-    return Difference.of(State.LOSES_VALUE, notes)
-        .withRemarks(State.LOSES_VALUE, List.of(SideEffect.LOSES_VALUE.note()))
+    return Difference.of(State.WOULD_DESTROY_VALUE, notes)
+        .withRemarks(State.WOULD_DESTROY_VALUE, List.of(SideEffect.LOSES_VALUE.note()))
         .withLiveValuesHashed(currentValue);
   }
 
@@ -188,7 +188,7 @@ public final class SecretEdit {
     if (currentValue.isEmpty()) {
       state = State.MISSING; // The current version is deleted or destroyed.
     } else if (limits.losesCurrentVersion()) {
-      state = State.LOSES_VALUE;
+      state = State.WOULD_DESTROY_VALUE;
       notes.add(SideEffect.LOSES_VALUE.note());
     } else {
       state = State.DIFFERENT;

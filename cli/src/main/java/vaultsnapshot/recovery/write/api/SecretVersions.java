@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.kv.KvVersion;
 
@@ -115,7 +115,7 @@ final class SecretVersions {
             limits.evictionNotes(
                 current, count(), version -> !has(version) || isDestroyed(version)));
     if (count() > 0 && limits.isMaxVersionsUnknown()) {
-      notes.add(IntendedOmission.UNREADABLE_LIMITS.note());
+      notes.add(OmissionReason.UNREADABLE_LIMITS.note());
     }
     return notes;
   }

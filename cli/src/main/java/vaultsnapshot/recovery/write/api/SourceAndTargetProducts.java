@@ -2,8 +2,8 @@ package vaultsnapshot.recovery.write.api;
 
 import com.google.gson.JsonObject;
 import java.util.List;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.snapshot.products.ProductOptions;
 
 /**
@@ -21,8 +21,8 @@ public record SourceAndTargetProducts(boolean isSourceOpenBao, boolean isTargetO
         : ProductOptions.optionsLostIn(isTargetOpenBao, entryKind, stored).stream()
             .map(option ->
                 (option.widensAccessIfLost()
-                        ? IntendedOmission.UNSUPPORTED_RESTRICTION
-                        : IntendedOmission.UNSUPPORTED_FIELDS)
+                        ? OmissionReason.UNSUPPORTED_RESTRICTION
+                        : OmissionReason.UNSUPPORTED_FIELDS)
                     .note(option.name()))
             .toList();
   }

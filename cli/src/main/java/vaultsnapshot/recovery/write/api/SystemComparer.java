@@ -62,7 +62,7 @@ public final class SystemComparer {
       LiveMount systemMount, String name, JsonItem wanted, Optional<JsonObject> live) {
     return wanted.compare(
         live,
-        State.LOSES_VALUE,
+        State.WOULD_DESTROY_VALUE,
         body -> RateLimits.writeQuota(systemMount.api(), systemMount.path() + name, body));
   }
 

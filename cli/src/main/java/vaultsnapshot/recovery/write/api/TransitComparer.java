@@ -17,10 +17,10 @@ import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.compare.OneWaySettings;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
@@ -42,7 +42,7 @@ public final class TransitComparer {
           SOFT_DELETED);
 
   public static final Difference MISSING_KEY =
-      Difference.MISSING.withOmissions(List.of(IntendedOmission.NEWER_KEY_VERSIONS.note()));
+      Difference.MISSING.withOmissions(List.of(OmissionReason.NEWER_KEY_VERSIONS.note()));
 
   private TransitComparer() {}
 

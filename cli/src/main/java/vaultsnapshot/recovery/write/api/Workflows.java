@@ -38,7 +38,7 @@ public record Workflows(LiveMount systemMount, SourceAndTargetProducts products)
         "cas", live.flatMap(liveWorkflow -> Json.wholeNumber(liveWorkflow, VERSION)).orElse(-1L));
     LiveComparison comparison =
         new JsonItem(wanted, FieldRules.forApiFormat().ignore("path " + VERSION))
-            .compare(live, State.LOSES_VALUE, _ -> systemMount.write(targetPath, body));
+            .compare(live, State.WOULD_DESTROY_VALUE, _ -> systemMount.write(targetPath, body));
     return live.isEmpty() && Json.flag(wanted, "allow_unauthenticated").orElse(false)
         ? comparison.withDifference(
             Difference.of(State.MISSING, List.of(SideEffect.UNAUTHENTICATED.note())))

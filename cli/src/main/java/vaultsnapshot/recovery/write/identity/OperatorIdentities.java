@@ -95,7 +95,7 @@ final class OperatorIdentities {
    * Returns whether this group must leave the early policy update to another of the operator's
    * groups. If a policy moves between two such groups, its text must be rewritten after one group
    * loses it and before the other gains it, so only one of the two can be written in {@link
-   * Phase#OWN_GROUPS}.
+   * Phase#OPERATOR_POLICIES}.
    */
   private boolean yieldsToOperatorGroup(IdentityEdit edit) {
     for (IdentityEdit other : operatorEdits) {

@@ -53,7 +53,7 @@ record RoleCheck(RoleKind kind, String name, boolean isOpenBao, boolean keepsCas
       return false;
     }
     List<String> policies = Json.texts(role, "policies");
-    return !kind.isMapping()
+    return !kind.isUserOrGroupMapping()
         || (isNormalized(Json.texts(role, "groups"), keepsCase)
             && isNormalized(policies, /* allowsCapitals= */ kind == RoleKind.OKTA_USER)
             // The server drops all other policies from a list that has root.

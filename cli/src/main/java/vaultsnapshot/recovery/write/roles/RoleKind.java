@@ -124,9 +124,9 @@ enum RoleKind {
   private final List<String> writableFields;
   private final String credentialFields;
   private final String serverFilledFields;
-  private final boolean isMapping;
+  private final boolean isUserOrGroupMapping;
 
-  /** Creates a kind of {@linkplain #isMapping mapping}, which has no token fields. */
+  /** Creates a kind of {@linkplain #isUserOrGroupMapping mapping}, which has no token fields. */
   RoleKind(String mountTypeRegex, String storagePrefix, String apiPrefix, String writableFields) {
     this.mountTypeRegex = mountTypeRegex;
     this.storagePrefix = storagePrefix;
@@ -134,7 +134,7 @@ enum RoleKind {
     this.writableFields = words(writableFields);
     this.credentialFields = "";
     this.serverFilledFields = "";
-    this.isMapping = true;
+    this.isUserOrGroupMapping = true;
   }
 
   RoleKind(
@@ -154,7 +154,7 @@ enum RoleKind {
                 : writableFields);
     this.credentialFields = credentialFields;
     this.serverFilledFields = serverFilledFields;
-    this.isMapping = false;
+    this.isUserOrGroupMapping = false;
   }
 
   /**
@@ -177,17 +177,17 @@ enum RoleKind {
   }
 
   /** Returns whether this kind only assigns policies or groups to a directory's user or group. */
-  boolean isMapping() {
-    return isMapping;
+  boolean isUserOrGroupMapping() {
+    return isUserOrGroupMapping;
   }
 
   String policiesField() {
-    return isMapping ? "policies" : "token_policies";
+    return isUserOrGroupMapping ? "policies" : "token_policies";
   }
 
   /** Returns whether a new role needs the {@code create} capability instead of {@code update}. */
   boolean hasExistenceCheck() {
-    return !isMapping && this != SSH && this != CERT;
+    return !isUserOrGroupMapping && this != SSH && this != CERT;
   }
 
   List<String> writableFields() {

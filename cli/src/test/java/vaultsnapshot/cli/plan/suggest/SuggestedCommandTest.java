@@ -14,13 +14,13 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.MergeSkipTexts;
 import vaultsnapshot.cli.plan.notes.NoteRenderer;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlanNotice;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.recover.model.SecretChoice;
-import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 
@@ -43,12 +43,12 @@ final class SuggestedCommandTest {
     return new SuggestedUndo(T1, Optional.of(T2), Set.of(), Set.of(), false, exclusions, false);
   }
 
-  private static SuggestedRecover recover(Exclusions exclusions, WantedPath... paths) {
+  private static SuggestedRecover recover(Exclusions exclusions, RequestedPath... paths) {
     return new SuggestedRecover(
         "s.snap",
         new LinkedHashSet<>(List.of(paths)),
         Optional.empty(),
-        SecretChoice.NONE,
+        SecretChoice.WHOLE_VALUE,
         Set.of(),
         exclusions,
         false);
@@ -150,8 +150,10 @@ final class SuggestedCommandTest {
 
   @Test
   void copyIsOnlyEverRepeated() {
-    Suggestions folder = after(recover(Exclusions.NONE, WantedPath.of("t/", Optional.of("copy/"))));
-    Suggestions item = after(recover(Exclusions.NONE, WantedPath.of("kv/a", Optional.of("kv/b"))));
+    Suggestions folder =
+        after(recover(Exclusions.NONE, RequestedPath.of("t/", Optional.of("copy/"))));
+    Suggestions item =
+        after(recover(Exclusions.NONE, RequestedPath.of("kv/a", Optional.of("kv/b"))));
 
     assertThat(
             Stream.of(
@@ -188,7 +190,7 @@ final class SuggestedCommandTest {
 
   @Test
   void excludedPathIsNeverSuggested() {
-    Suggestions suggestions = after(recover(excluded("pki/issuer/"), WantedPath.of("pki/")));
+    Suggestions suggestions = after(recover(excluded("pki/issuer/"), RequestedPath.of("pki/")));
 
     assertThat(
             commands(
@@ -204,8 +206,8 @@ final class SuggestedCommandTest {
     assertThat(
             Stream.of(
                 MergeSkipReason.ALREADY_DELETED.note(),
-                IntendedOmission.UNCOMPARED.note(),
-                IntendedOmission.MFA_SECRETS.note(),
+                OmissionReason.UNCOMPARED.note(),
+                OmissionReason.MFA_SECRETS.note(),
                 ItemProblem.DEAD_REFERENCE.noteAbout(new FullPath("auth/approle/role/a"), "ROLE")))
         .allSatisfy(note -> assertThat(commands(after(recover("kv/")), "kv/a", note)).isEmpty());
   }

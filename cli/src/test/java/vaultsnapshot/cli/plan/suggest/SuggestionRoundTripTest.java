@@ -30,8 +30,8 @@ import vaultsnapshot.cli.undo.UndoCommand;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest.RecoverOption;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.recover.model.SecretChoice;
-import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.support.servers.WorkFolder;
 
@@ -130,11 +130,11 @@ final class SuggestionRoundTripTest {
   private SuggestedCommand recover() {
     int form = random.nextInt(6);
     String item = item().text();
-    List<WantedPath> paths =
+    List<RequestedPath> paths =
         switch (form) {
-          case 0 -> List.of(new WantedPath(item, item + "-copy", false));
-          case 1 -> List.of(WantedPath.of(FullPath.of(namespace, "kv/a").text()));
-          default -> paths(1).stream().map(path -> WantedPath.of(path.text())).toList();
+          case 0 -> List.of(new RequestedPath(item, item + "-copy", false));
+          case 1 -> List.of(RequestedPath.of(FullPath.of(namespace, "kv/a").text()));
+          default -> paths(1).stream().map(path -> RequestedPath.of(path.text())).toList();
         };
     List<RecoverOption> options =
         Stream.of(RecoverOption.values())
@@ -149,7 +149,7 @@ final class SuggestionRoundTripTest {
             oldCredentials ? paths : List.of(),
             Optional.of(3L).filter(_ -> form == 1),
             options,
-            SecretChoice.NONE),
+            SecretChoice.WHOLE_VALUE),
         pick(List.of("a.snap", "s3://b/it's.snap")),
         Set.of());
   }

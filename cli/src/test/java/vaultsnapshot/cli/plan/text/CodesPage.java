@@ -9,10 +9,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import vaultsnapshot.cli.plan.saved.PlanJson;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.SnapshotWarning;
@@ -31,8 +31,7 @@ final class CodesPage {
               SideEffect.MATCHED_BY_NAME, "Recovers the membership of OTHER, matched only by name"),
           entry(SideEffect.REATTACHES_QUOTA, "The quota will limit its original mount again"),
           entry(
-              IntendedOmission.UNCHECKED_REFERENCE,
-              "Your token can't check the reference to OTHER"),
+              OmissionReason.UNCHECKED_REFERENCE, "Your token can't check the reference to OTHER"),
           entry(ItemProblem.ERROR, "An error occurred, which MESSAGE describes"),
           entry(ItemProblem.PATH_SYNTAX, "The path may be mistyped, or has a wildcard"),
           entry(ItemProblem.SAME_NAME_ELSEWHERE, "The snapshot has the same name at OTHER"),

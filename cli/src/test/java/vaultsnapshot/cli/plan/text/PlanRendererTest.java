@@ -31,10 +31,10 @@ import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.cli.terminal.SafeOutput;
 import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.PlannedChange;
@@ -118,7 +118,7 @@ final class PlanRendererTest {
   void resultCountsTheItemsThatNeedOverwrite() {
     PlanReport report = SamplePlans.policy();
     Skip kept =
-        new Skip(new FullPath("secret/a"), Skip.Category.KEPT, IntendedOmission.DIFFERS.note());
+        new Skip(new FullPath("secret/a"), Skip.Category.KEPT, OmissionReason.DIFFERS.note());
     RunResult result = resultOf(report.plan(), List.of(kept));
 
     assertThat(Line.join(new ResultRenderer(report, result, Layout.PLAIN, true).summaryLines()))
@@ -191,7 +191,7 @@ final class PlanRendererTest {
         Map.of(
             SideEffect.class,
             "Side effects of a change",
-            IntendedOmission.class,
+            OmissionReason.class,
             "Left out by design",
             ItemProblem.class,
             "Problems",

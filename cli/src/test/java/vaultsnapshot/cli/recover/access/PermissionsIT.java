@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.cli.cluster.StageTexts;
+import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.RequiredCapabilities;
 import vaultsnapshot.recovery.plan.ItemProblem;
@@ -62,7 +62,11 @@ final class PermissionsIT {
 
   private static void assertNothingIsMissing(Result result) {
     // The autopilot of a test's Vault is idle. AutopilotTickIT checks that permission.
-    assertThat(result.assertExitCode(0).output().replace(StageTexts.NO_DEADLOCK_GUARD_WARNING, ""))
+    assertThat(
+            result
+                .assertExitCode(0)
+                .output()
+                .replace(RestoreStageTexts.NO_DEADLOCK_GUARD_WARNING, ""))
         .doesNotContainIgnoringCase(
             "your token can't", "token lacks", "permission denied", "Couldn't", "403 ");
     vault.logIn("auth/userpass/login/ann", "{'password':'right'}");

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
@@ -191,7 +191,7 @@ final class OneComparisonIT {
         .containsExactly(vault.id("entity", "ann"));
     assertThat(vault.diff(before)).contains("~ identity/entity/name/ann created again");
     JsonPlan repeated = JsonPlan.of(vault.recover(before, "identity/", "--overwrite", "--json"), 0);
-    assertThat(repeated.codes("identity/entity/name/ann")).contains(IntendedOmission.ID_OF_COPY);
+    assertThat(repeated.codes("identity/entity/name/ann")).contains(OmissionReason.ID_OF_COPY);
     assertThat(repeated.changes()).isEmpty();
   }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.cli.cluster.StageTexts;
+import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.ItemProblem;
@@ -181,7 +181,8 @@ final class RecoverDamageIT {
 
   @Test
   void onePauseLosesNoWrite() {
-    assertThat(recovered.err()).containsOnlyOnce(StageTexts.describeStage(RestoreStage.PAUSING));
+    assertThat(recovered.err())
+        .containsOnlyOnce(RestoreStageTexts.describeStage(RestoreStage.PAUSING));
     client.assertNothingIsLost(admin);
   }
 
@@ -394,7 +395,7 @@ final class RecoverDamageIT {
     @Test
     void wholeEngineAndSingleItemsShareOnePause() {
       assertThat(result.out())
-          .containsOnlyOnce(StageTexts.describeStage(RestoreStage.PAUSING))
+          .containsOnlyOnce(RestoreStageTexts.describeStage(RestoreStage.PAUSING))
           .contains(
               "Recovered kv1/.",
               "Recovered auth/userpass/users/ivan.",

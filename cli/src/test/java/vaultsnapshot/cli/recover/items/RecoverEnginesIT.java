@@ -30,10 +30,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
@@ -206,7 +206,7 @@ final class RecoverEnginesIT {
     assertThat(api.get("expiry/metadata/app").text("delete_version_after")).isEqualTo("0s");
 
     recover("expiry/app", file, "--json");
-    assertThat(plan().codes("expiry/app")).contains(IntendedOmission.SCHEDULED_DELETION);
+    assertThat(plan().codes("expiry/app")).contains(OmissionReason.SCHEDULED_DELETION);
 
     api.post("expiry/config", json("{'delete_version_after': '0s'}"));
     assertThat(recover("expiry/app", file, "yes")).as(cli::err).isZero();
@@ -250,7 +250,7 @@ final class RecoverEnginesIT {
     recover("shortlived/", file, "yes", "--json");
     assertThat(plan().written()).containsExactly("shortlived/app");
     assertThat(plan().skipped(Category.KEPT)).hasSize(1);
-    assertThat(plan().codes("shortlived/app")).contains(IntendedOmission.SCHEDULED_DELETION);
+    assertThat(plan().codes("shortlived/app")).contains(OmissionReason.SCHEDULED_DELETION);
 
     assertThat(recover("shortlived/", file, "yes", "--overwrite")).as(cli::err).isZero();
     assertThat(api.get("shortlived/data/app").data().toString()).contains("\"deletion_time\":\"\"");
@@ -278,7 +278,7 @@ final class RecoverEnginesIT {
     assertThat(plan().notices())
         .contains(PlanNotice.WITHOUT_PKI_HISTORY.noteAbout(new FullPath("again/")));
     assertThat(plan().codes("again/config/issuers"))
-        .contains(IntendedOmission.DIFFERS, SideEffect.SETS_DEFAULT_ISSUER);
+        .contains(OmissionReason.DIFFERS, SideEffect.SETS_DEFAULT_ISSUER);
 
     assertThat(recover("again/", file, "yes", "--overwrite")).as(cli::err).isZero();
     assertThat(api.get("again/cert/ca").data().get("certificate")).isEqualTo(original);
@@ -297,7 +297,7 @@ final class RecoverEnginesIT {
     api.delete("lone/roles/web");
 
     Note missingCa =
-        IntendedOmission.ISSUER_NOT_RECOVERED.noteAbout(new FullPath("lone/issuer/root"));
+        OmissionReason.ISSUER_NOT_RECOVERED.noteAbout(new FullPath("lone/issuer/root"));
     recover("lone/", file, "no", "--exclude", "lone/issuer/root", "--json");
     assertThat(plan().notes("lone/roles/web")).contains(missingCa);
 
@@ -345,7 +345,7 @@ final class RecoverEnginesIT {
 
     assertThat(List.of("gaps/config/acme", "identity/mfa/method/", "identity/oidc/key/"))
         .allSatisfy(
-            path -> assertThat(plan().codes(path)).containsExactly(IntendedOmission.UNCOMPARED));
+            path -> assertThat(plan().codes(path)).containsExactly(OmissionReason.UNCOMPARED));
     assertThat(plan().changes()).containsEntry("gaps/config/issuers", "create");
     assertThat(plan().flagged("pause")).isEmpty();
     assertThat(api.list("sys/policies/password")).contains("gaps");
@@ -370,7 +370,7 @@ final class RecoverEnginesIT {
         file,
         "--json");
 
-    assertThat(plan().codes("identity/mfa/method/")).containsExactly(IntendedOmission.UNCOMPARED);
+    assertThat(plan().codes("identity/mfa/method/")).containsExactly(OmissionReason.UNCOMPARED);
     assertThat(cli.out()).doesNotContain("identity/oidc/key/");
   }
 

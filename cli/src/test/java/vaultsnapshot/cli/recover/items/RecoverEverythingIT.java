@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.cluster.StageTexts;
+import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -68,7 +68,8 @@ final class RecoverEverythingIT {
       assertThat(result.err().lines())
           .map(String::strip)
           // The autopilot of a test's Vault is idle.
-          .filteredOn(line -> !line.isEmpty() && !line.equals(StageTexts.NO_DEADLOCK_GUARD_WARNING))
+          .filteredOn(
+              line -> !line.isEmpty() && !line.equals(RestoreStageTexts.NO_DEADLOCK_GUARD_WARNING))
           .allMatch(line ->
               line.matches(
                   "Reading .*|Writing: .*|Needs manual repair \\(1\\)|! database/"

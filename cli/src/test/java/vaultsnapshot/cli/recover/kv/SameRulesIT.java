@@ -9,9 +9,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip.Category;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -130,7 +130,7 @@ final class SameRulesIT {
 
     assertThat(plan.skipped(Category.OMITTED))
         .flatMap(plan::codes)
-        .contains(IntendedOmission.UNREADABLE_TUNING);
+        .contains(OmissionReason.UNREADABLE_TUNING);
     assertThat(vault.has(engine + "/data/db")).isTrue();
   }
 

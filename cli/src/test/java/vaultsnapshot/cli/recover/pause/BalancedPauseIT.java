@@ -91,7 +91,7 @@ final class BalancedPauseIT {
                   "idle connections", Duration.ofMinutes(1), () -> Instant.now().isAfter(idle));
             }
           });
-      once(RestoreStage.REPEATING, () -> mayEnd.complete(true));
+      once(RestoreStage.RETRYING_PAUSE, () -> mayEnd.complete(true));
       once(RestoreStage.APPLYING, () -> mayEnd.complete(true));
 
       operator.recover(cli, snapshot, role).assertExitCode(0);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.cli.cluster.StageTexts;
+import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.cli.pause.PauseProgress;
 import vaultsnapshot.core.text.Json;
@@ -89,11 +89,11 @@ final class BusyPauseIT {
       String printed = vault.recover(cli, snapshot, ROLE).assertExitCode(0).output();
 
       // The autopilot of this Vault is idle.
-      assertThat(printed.replace(StageTexts.NO_DEADLOCK_GUARD_WARNING, ""))
+      assertThat(printed.replace(RestoreStageTexts.NO_DEADLOCK_GUARD_WARNING, ""))
           .containsPattern(
               "can't be renewed during the downtime: \\d+\n  \\d+ issued by auth/token/create\n")
           .contains("Recovered " + ROLE + ".")
-          .doesNotContain("Warning", PauseProgress.stageMessage(RestoreStage.REPEATING));
+          .doesNotContain("Warning", PauseProgress.stageMessage(RestoreStage.RETRYING_PAUSE));
       assertThat(vault.has(ROLE)).isTrue();
       vault.write("secret/app", "{'password':'new','ttl':'2s'}");
       agent.awaitRendered("new");
@@ -112,7 +112,7 @@ final class BusyPauseIT {
           admin.fromAddress(3).post("auth/userpass/login/ann", Json.of("password", "secret"));
           admin.fromAddress(4).get(DynamicUsers.PATH);
         });
-    cli.when(RestoreStage.REPEATING, () -> Thread.currentThread().interrupt());
+    cli.when(RestoreStage.RETRYING_PAUSE, () -> Thread.currentThread().interrupt());
 
     assertThat(vault.recover(cli, snapshot, ROLE).exitCode()).isNotZero();
 

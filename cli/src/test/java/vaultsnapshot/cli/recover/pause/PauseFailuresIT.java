@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import vaultsnapshot.cli.cluster.StageTexts;
+import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.cli.context.ExitCode;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.restore.send.RestoreStage;
@@ -166,9 +166,10 @@ final class PauseFailuresIT {
 
       assertThat(cli.out())
           .containsSubsequence(
-              "sys/audit/file/ (" + log + ")", StageTexts.describeStage(RestoreStage.PAUSING));
+              "sys/audit/file/ (" + log + ")",
+              RestoreStageTexts.describeStage(RestoreStage.PAUSING));
       assertThat(cli.out())
-          .containsOnlyOnce(StageTexts.describeStage(RestoreStage.WAITING_FOR_NODE));
+          .containsOnlyOnce(RestoreStageTexts.describeStage(RestoreStage.WAITING_FOR_NODE));
       assertThat(cli.err()).contains("vault-snapshot end-pause");
       assertThat(cli.err().lines().toList().getLast()).contains("audit device");
     }

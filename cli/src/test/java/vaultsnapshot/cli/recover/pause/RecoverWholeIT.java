@@ -127,7 +127,7 @@ final class RecoverWholeIT {
     assertThat(cli.out())
         .containsSubsequence(
             "+ auth/userpass/",
-            PauseProgress.stageMessage(RestoreStage.REPEATING),
+            PauseProgress.stageMessage(RestoreStage.RETRYING_PAUSE),
             "Recovered auth/userpass/.");
     assertThat(annCanLogIn()).isTrue();
     assertThat(api.list("busy")).contains("late");

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.support.commands.CommandLineProcess.Result;
@@ -134,7 +134,7 @@ final class ApprovedPlanIT {
     JsonPlan result = JsonPlan.of(apply(vault.withToken(token), "recover"), evicts ? 3 : 0);
     assertThat(result.status()).isEqualTo(evicts ? "out-of-date" : "complete");
     assertThat(result.codes(name + "/a"))
-        .contains(evicts ? SideEffect.EVICTS_VERSIONS : IntendedOmission.UNREADABLE_LIMITS);
+        .contains(evicts ? SideEffect.EVICTS_VERSIONS : OmissionReason.UNREADABLE_LIMITS);
   }
 
   @ParameterizedTest

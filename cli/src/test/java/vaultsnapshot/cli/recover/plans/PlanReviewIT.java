@@ -18,10 +18,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import vaultsnapshot.cli.approval.PathList;
+import vaultsnapshot.cli.approval.PathsFile;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.recover.model.WantedPath;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.support.commands.CommandLineProcess;
 import vaultsnapshot.support.commands.JsonPlan;
 import vaultsnapshot.support.commands.TestCommandLine;
@@ -204,6 +204,6 @@ final class PlanReviewIT {
   void patchOfDiffIsStillAListOfPaths() throws IOException {
     assertThat(patch.lines())
         .containsExactly("~ " + POLICY + "  policy", "#   - # right", "#   + # wrong");
-    assertThat(PathList.parse(patch)).containsExactly(WantedPath.of(POLICY));
+    assertThat(PathsFile.parse(patch)).containsExactly(RequestedPath.of(POLICY));
   }
 }

@@ -222,7 +222,7 @@ final class DamagedRecordsIT {
       OpenSnapshot kept =
           DamagedRecordsInRestore.find(decrypted, false)
               .withoutDamagedRecords(decrypted)
-              .targetSnapshot()
+              .currentOfTarget()
               .orElseThrow();
 
       assertThat(RootTokens.findAll(kept)).hasSize(RootTokens.findAll(target).size() - 2);

@@ -69,9 +69,9 @@ final class ExpiredSecretsIT {
   @CsvSource({"'', a/1h a/2h b/1h b/2h", "a/, a/1h a/2h", "b/2h, b/2h"})
   void findsTheUnchangedSecretsThatExpireWithinADay(String path, String expected)
       throws IOException {
-    try (ComparedSnapshot before = new ComparedSnapshot(first);
-        ComparedSnapshot after = new ComparedSnapshot(second)) {
-      ExpiredSecrets expired = new ExpiredSecrets(before, after, new Scope("", path));
+    try (SnapshotCursor before = new SnapshotCursor(first);
+        SnapshotCursor after = new SnapshotCursor(second)) {
+      ExpiredSecrets expired = new ExpiredSecrets(before, after, new DiffScope("", path));
 
       expired.collectExpiringBy(before.takenAt.plus(Duration.ofDays(1)));
 

@@ -142,9 +142,9 @@ final class ExpiredSecretsTest {
 
   /** Returns the names of the secrets that expire by this time, if nobody changes them. */
   private static List<String> expired(OpenSnapshot snapshot, Instant until) throws IOException {
-    try (ComparedSnapshot before = new ComparedSnapshot(snapshot);
-        ComparedSnapshot after = new ComparedSnapshot(snapshot)) {
-      ExpiredSecrets expired = new ExpiredSecrets(before, after, new Scope("", "secret/"));
+    try (SnapshotCursor before = new SnapshotCursor(snapshot);
+        SnapshotCursor after = new SnapshotCursor(snapshot)) {
+      ExpiredSecrets expired = new ExpiredSecrets(before, after, new DiffScope("", "secret/"));
       expired.collectExpiringBy(until);
       return expired.findExpiredUnchanged().stream()
           .map(item -> item.change().path().substring("secret/".length()))

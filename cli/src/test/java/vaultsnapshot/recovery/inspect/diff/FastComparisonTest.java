@@ -123,12 +123,12 @@ final class FastComparisonTest {
         .isEqualTo(new KnownDamage(inTo.records(), true));
     assertThat(
             SnapshotDiff.betweenIncludingExpiries(
-                checked, inTo.viewWithoutDamage(to), Scope.EVERYTHING))
+                checked, inTo.viewWithoutDamage(to), DiffScope.EVERYTHING))
         .isEqualTo(
             SnapshotDiff.betweenIncludingExpiries(
                 inFrom.viewWithoutDamage(plainFrom),
                 inTo.viewWithoutDamage(plainTo),
-                Scope.EVERYTHING));
+                DiffScope.EVERYTHING));
   }
 
   private static void assertSkipsMostRecords(
@@ -138,7 +138,7 @@ final class FastComparisonTest {
     assertThat(ofTo.takeEntriesRead()).as("to check a snapshot").isLessThan(POLICIES / 2);
     assertThat(KnownDamage.findInCluster(to, from).records()).isEmpty();
     assertThat(ofTo.takeEntriesRead()).as("to check the cluster").isLessThan(POLICIES / 2);
-    assertThat(SnapshotDiff.between(from, to, Scope.EVERYTHING).items()).isNotEmpty();
+    assertThat(SnapshotDiff.between(from, to, DiffScope.EVERYTHING).items()).isNotEmpty();
     assertThat(ofTo.takeEntriesRead()).as("to compare").isLessThan(POLICIES / 2);
   }
 

@@ -12,7 +12,7 @@ import vaultsnapshot.support.snapshots.OpenableSnapshots;
 final class SnapshotDiffTest {
   @Test
   void eachChangeIsListedAndOrdinaryWorkIsOnlyCounted() throws IOException {
-    SnapshotDiff diff = diff("before", "after", Scope.EVERYTHING);
+    SnapshotDiff diff = diff("before", "after", DiffScope.EVERYTHING);
 
     assertThat(diff.changes())
         .map(SnapshotDiffTest::describe)
@@ -35,17 +35,17 @@ final class SnapshotDiffTest {
 
   @Test
   void scopeLeavesOutOtherPaths() throws IOException {
-    assertThat(diff("before", "after", new Scope("", "secret/app/")).changes())
+    assertThat(diff("before", "after", new DiffScope("", "secret/app/")).changes())
         .map(Change::path)
         .containsExactly("secret/app/db", "secret/app/mail");
   }
 
   @Test
   void snapshotIsTheSameAsItself() throws IOException {
-    assertThat(diff("after", "after", Scope.EVERYTHING).changes()).isEmpty();
+    assertThat(diff("after", "after", DiffScope.EVERYTHING).changes()).isEmpty();
   }
 
-  private static SnapshotDiff diff(String from, String to, Scope scope) throws IOException {
+  private static SnapshotDiff diff(String from, String to, DiffScope scope) throws IOException {
     try (OpenSnapshot first = OpenableSnapshots.incident(from);
         OpenSnapshot second = OpenableSnapshots.incident(to)) {
       return SnapshotDiff.between(first, second, scope);

@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PauseWriter;
-import vaultsnapshot.recovery.plan.PathsLeftOut;
+import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.SideEffect;
@@ -36,9 +36,9 @@ import vaultsnapshot.recovery.recover.RecoveryPlan;
 import vaultsnapshot.recovery.recover.model.Decision.Action;
 import vaultsnapshot.recovery.recover.model.PlanDraft;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.recover.model.SecretChoice;
 import vaultsnapshot.recovery.recover.model.Selection;
-import vaultsnapshot.recovery.recover.model.WantedPath;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 import vaultsnapshot.recovery.write.api.OperatorAccess;
@@ -61,7 +61,7 @@ final class ApiStepsTest {
     RecoveryPlan plan = plan("kv/a/", false);
 
     assertThat(paths(plan, Action.ADD)).containsExactly("kv/a/3");
-    assertThat(paths(plan, Action.KEEP)).containsExactly("kv/a/2");
+    assertThat(paths(plan, Action.KEEP_CURRENT)).containsExactly("kv/a/2");
     assertThat(plan.draft().unchangedCount()).isEqualTo(1);
     assertThat(live).as("a plan changes nothing").hasSize(2);
     assertThat(run(plan))
@@ -165,7 +165,7 @@ final class ApiStepsTest {
 
   private RecoveryPlan plan(String path, boolean overwrite, String... excluded)
       throws IOException, InterruptedException {
-    Selection selection = new Selection(List.of(WantedPath.of(path)), List.of(excluded));
+    Selection selection = new Selection(List.of(RequestedPath.of(path)), List.of(excluded));
     RecoveryRequest request =
         new RecoveryRequest(
             DataApi.of(vault.session(), ""),
@@ -174,9 +174,9 @@ final class ApiStepsTest {
             Selection.of(List.of()),
             Optional.empty(),
             overwrite ? Set.of(RecoveryRequest.RecoverOption.OVERWRITE) : Set.of(),
-            SecretChoice.NONE);
+            SecretChoice.WHOLE_VALUE);
 
-    PlanDraft draft = new PlanDraft(request, PathsLeftOut.NOTHING, () -> {});
+    PlanDraft draft = new PlanDraft(request, DroppedPaths.NOTHING, () -> {});
     readItems(
         selection, (item, compare) -> draft.compare(item, compare, selection.hasExactPath(item)));
     Map<String, PlannedChange> changes = new HashMap<>();
@@ -243,7 +243,7 @@ final class ApiStepsTest {
     }
     return current.equals(value)
         ? Difference.SAME
-        : Difference.of(State.LOSES_VALUE, List.of(SideEffect.LOSES_VALUE.note()))
+        : Difference.of(State.WOULD_DESTROY_VALUE, List.of(SideEffect.LOSES_VALUE.note()))
             .withLiveValuesHashed(current);
   }
 

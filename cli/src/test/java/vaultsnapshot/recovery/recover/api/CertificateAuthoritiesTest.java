@@ -18,9 +18,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.plan.IntendedOmission;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.api.ApiItem;
 import vaultsnapshot.recovery.write.api.LiveMount;
@@ -50,7 +50,7 @@ final class CertificateAuthoritiesTest {
     assertThat(compare("roles/web"))
         .isEqualTo(
             Difference.SAME.withOmissions(
-                List.of(IntendedOmission.UNSUPPORTED_FIELDS.note("future_limit"))));
+                List.of(OmissionReason.UNSUPPORTED_FIELDS.note("future_limit"))));
   }
 
   @Test
@@ -77,7 +77,7 @@ final class CertificateAuthoritiesTest {
     entries.put("role/web", Json.of("issuer", reference));
     assertThat(compare("roles/web").omissions())
         .containsExactly(
-            IntendedOmission.ISSUER_NOT_RECOVERED.noteAbout(new FullPath("pki/issuer/root")));
+            OmissionReason.ISSUER_NOT_RECOVERED.noteAbout(new FullPath("pki/issuer/root")));
     selected.add("issuer/root");
     assertThat(compare("roles/web").omissions()).isEmpty();
   }
@@ -91,7 +91,7 @@ final class CertificateAuthoritiesTest {
     vault.data().put("pki/config/issuers", Json.of("default", "live"));
     assertThat(compare("roles/web").omissions())
         .containsExactly(
-            IntendedOmission.ISSUER_NOT_RECOVERED.noteAbout(new FullPath("pki/issuer/a")));
+            OmissionReason.ISSUER_NOT_RECOVERED.noteAbout(new FullPath("pki/issuer/a")));
   }
 
   @Test
@@ -100,7 +100,7 @@ final class CertificateAuthoritiesTest {
     entries.put("config/issuers", Json.of("default", "a"));
     entries.put("role/web", Json.of("issuer", "a"));
     assertThat(items().get("roles/web").differenceInNewEngine().read().state())
-        .isEqualTo(Difference.State.FINAL);
+        .isEqualTo(Difference.State.WONT_WRITE);
     for (String path : List.of("roles/web", "config/issuers")) {
       selected.clear();
       assertThat(compare(path).remarks())
@@ -117,14 +117,14 @@ final class CertificateAuthoritiesTest {
     entries.put("role/web", Json.of("issuer", "root"));
     live("issuer_name", "root", "certificate", "other");
     assertThat(compare("roles/web").omissions())
-        .containsExactly(IntendedOmission.ISSUER_REPLACED.note("root"));
+        .containsExactly(OmissionReason.ISSUER_REPLACED.note("root"));
   }
 
   @Test
   void otherCaWithTheSameNameStays() throws Exception {
     issuer("a");
     live("issuer_name", "a", "certificate", "other");
-    assertThat(compare("issuer/a").state()).isEqualTo(Difference.State.FINAL);
+    assertThat(compare("issuer/a").state()).isEqualTo(Difference.State.WONT_WRITE);
   }
 
   @Test
@@ -136,7 +136,7 @@ final class CertificateAuthoritiesTest {
 
     issuer("a");
     live("issuer_name", "a", "certificate", "certificate a", "revoked", true);
-    assertThat(compare("issuer/a").state()).isEqualTo(Difference.State.FINAL);
+    assertThat(compare("issuer/a").state()).isEqualTo(Difference.State.WONT_WRITE);
   }
 
   @Test

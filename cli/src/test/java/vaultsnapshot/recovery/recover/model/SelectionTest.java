@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class SelectionTest {
   private final Selection selection =
       new Selection(
-          Stream.of("pki/", "kv/app/", "kv/db", "sys/policy/Admin").map(WantedPath::of).toList(),
+          Stream.of("pki/", "kv/app/", "kv/db", "sys/policy/Admin").map(RequestedPath::of).toList(),
           List.of("pki/config/", "kv/app/web"));
 
   @ParameterizedTest
@@ -44,6 +44,6 @@ final class SelectionTest {
     }
 
     assertThat(matches.findUnusedExclusions(selection)).contains("kv/app/web");
-    assertThat(matches.lacksTrailingSlash(WantedPath.of("kv/db"))).isTrue();
+    assertThat(matches.lacksTrailingSlash(RequestedPath.of("kv/db"))).isTrue();
   }
 }

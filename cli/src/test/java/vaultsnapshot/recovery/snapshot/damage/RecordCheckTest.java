@@ -58,7 +58,7 @@ final class RecordCheckTest {
   void sharedRecordsCanSealTheCluster(String key) throws IOException {
     assertThat(damaged(CraftedSnapshot.ofVault().withPlain(key, GARBAGE)))
         .extracting(DamagedRecord::risk)
-        .containsExactly(DamagedRecord.Risk.CLUSTER);
+        .containsExactly(DamagedRecord.Risk.MAY_SEAL_CLUSTER);
   }
 
   @ParameterizedTest

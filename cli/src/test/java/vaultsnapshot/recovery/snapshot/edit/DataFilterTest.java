@@ -53,7 +53,7 @@ final class DataFilterTest {
 
   @Test
   void isolatedCopyGetsNoEngineThatConnects() throws IOException {
-    filter(BUILT_IN_ENGINE, Purpose.ISOLATED, BUILT_IN_PLUGINS);
+    filter(BUILT_IN_ENGINE, Purpose.ISOLATED_COPY, BUILT_IN_PLUGINS);
     assertThat(removed()).containsExactly(ROLE, LEASE, STATIC_ROLE, QUOTA);
   }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
-import vaultsnapshot.recovery.snapshot.products.MountEntry;
+import vaultsnapshot.recovery.snapshot.products.MountStorageEntry;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 
 final class ProductConversionTest {
@@ -72,7 +72,7 @@ final class ProductConversionTest {
   private void convert(String type, String path, String name, String json) throws IOException {
     JsonObject description = Json.of("type", type);
     toVault.convert(
-        new MountEntry(
+        new MountStorageEntry(
             new Mount("core/mounts", description),
             path,
             path,

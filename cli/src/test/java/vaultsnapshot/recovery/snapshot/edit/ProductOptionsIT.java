@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.products.ListingRules;
+import vaultsnapshot.recovery.snapshot.products.ListPermissionCheck;
 import vaultsnapshot.recovery.snapshot.products.PolicyText;
 import vaultsnapshot.recovery.snapshot.products.ProductOptions;
 import vaultsnapshot.recovery.snapshot.products.ProductOptions.Option;
@@ -248,7 +248,7 @@ final class ProductOptionsIT {
         .filteredOn(policy -> !LISTING.get(other(target)).contains(policy))
         .hasSizeGreaterThan(5)
         .filteredOn(policy ->
-            !ListingRules.mayAllowMoreIn(target == Product.OPENBAO, new PolicyText(policy)))
+            !ListPermissionCheck.mayAllowMoreIn(target == Product.OPENBAO, new PolicyText(policy)))
         .isEmpty();
   }
 

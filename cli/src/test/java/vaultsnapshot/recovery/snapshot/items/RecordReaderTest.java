@@ -17,7 +17,7 @@ import org.apache.commons.compress.compressors.snappy.SnappyCompressorOutputStre
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.items.RecordType.Form;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 import vaultsnapshot.recovery.snapshot.storage.ProtobufMessage;
@@ -29,7 +29,7 @@ final class RecordReaderTest {
   @Test
   void countOfIssuedCertificatesIsNoChange() {
     assertThat(ItemTable.findRow(ItemTable.NO_MOUNT_KIND, "pki-certificate-counts/2026/12").form())
-        .isEqualTo(RecordType.Form.NOISE);
+        .isEqualTo(RecordType.RecordFormat.NOISE);
   }
 
   @Test
@@ -37,7 +37,7 @@ final class RecordReaderTest {
     forEachRecord((parsedKey, content) ->
         assertThat(RecordReader.read(parsedKey, content, NOW))
             .as(parsedKey.storageKey())
-            .noneMatch(part -> part.type().form() == Form.UNKNOWN));
+            .noneMatch(part -> part.type().form() == RecordFormat.UNKNOWN));
   }
 
   @Test
@@ -137,8 +137,10 @@ final class RecordReaderTest {
           EntryReader reader = new EntryReader(snapshot.archive().open())) {
         while (reader.next("")) {
           ParsedStorageKey parsedKey = keyParser.parse(reader.key());
-          Form form = parsedKey.type().form();
-          if (Keyring.isEncrypted(reader.value()) && form != Form.NOISE && form != Form.LOCKED) {
+          RecordFormat form = parsedKey.type().form();
+          if (Keyring.isEncrypted(reader.value())
+              && form != RecordFormat.NOISE
+              && form != RecordFormat.LOCKED) {
             check.accept(parsedKey, snapshot.keyring().decrypt(reader.key(), reader.value()));
           }
         }

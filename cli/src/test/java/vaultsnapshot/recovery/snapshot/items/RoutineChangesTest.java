@@ -52,7 +52,7 @@ final class RoutineChangesTest {
   @ParameterizedTest
   @CsvSource({"a, a, true", "a, b, false", "a, '', false", "'', '', false"})
   void crlRefreshesOnlyFromTheSameUrl(String before, String after, boolean isRoutine) {
-    assertThat(ItemComparison.forward(crl(before, "1"), crl(after, "2")).isSame())
+    assertThat(ItemComparison.earlierToLater(crl(before, "1"), crl(after, "2")).isSame())
         .isEqualTo(isRoutine);
   }
 
@@ -61,7 +61,8 @@ final class RoutineChangesTest {
   void oidcKeysAreRoutinelyGoneOnlyAfterTheirTtl(long minutes, boolean isRoutine) {
     ItemPart later = oidcKey("new", NOON.plus(Duration.ofMinutes(minutes)));
 
-    assertThat(ItemComparison.forward(oidcKey("old", NOON), later).isSame()).isEqualTo(isRoutine);
+    assertThat(ItemComparison.earlierToLater(oidcKey("old", NOON), later).isSame())
+        .isEqualTo(isRoutine);
   }
 
   @Test

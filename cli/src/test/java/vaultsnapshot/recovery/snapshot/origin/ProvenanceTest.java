@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.OtherClusterException;
 import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter.Purpose;
-import vaultsnapshot.recovery.snapshot.origin.Provenance.Verdict;
+import vaultsnapshot.recovery.snapshot.origin.Provenance.Origin;
 import vaultsnapshot.support.snapshots.CraftedSnapshot;
 import vaultsnapshot.support.snapshots.OpenableSnapshots;
 import vaultsnapshot.support.snapshots.Rewrites;
@@ -30,7 +30,7 @@ final class ProvenanceTest {
     Provenance earlier =
         Provenance.of(production, Rewrites.open(production, beforeCopy, Purpose.MOVE));
 
-    assertThat(earlier.verdict()).isEqualTo(Verdict.RUNNING_CLUSTER);
+    assertThat(earlier.verdict()).isEqualTo(Origin.RUNNING_CLUSTER);
     assertThat(earlier.allowsMergeIntoCluster()).isTrue();
   }
 
@@ -39,7 +39,7 @@ final class ProvenanceTest {
     Provenance backup = Provenance.of(beforeCopy, staging);
 
     assertThat(staging.keyring().sharesKeyWith(beforeCopy.keyring())).isFalse();
-    assertThat(backup.verdict()).isEqualTo(Verdict.RUNNING_CLUSTER);
+    assertThat(backup.verdict()).isEqualTo(Origin.RUNNING_CLUSTER);
     assertThat(backup.allowsMergeIntoCluster()).isTrue();
   }
 
@@ -47,22 +47,22 @@ final class ProvenanceTest {
   void sharedSealKeyAloneAllowsNoPause() throws IOException {
     OpenSnapshot neighbor = withId(beforeCopy, "neighbor");
 
-    assertThat(Provenance.of(neighbor, staging).verdict()).isEqualTo(Verdict.RUNNING_CLUSTER);
+    assertThat(Provenance.of(neighbor, staging).verdict()).isEqualTo(Origin.RUNNING_CLUSTER);
     assertThat(Provenance.of(neighbor, staging).allowsMergeIntoCluster()).isFalse();
   }
 
   @Test
   void trustRunsFromTheSourceToItsCopy() throws IOException {
-    assertThat(Provenance.of(production, staging).verdict()).isEqualTo(Verdict.COPY_SOURCE);
+    assertThat(Provenance.of(production, staging).verdict()).isEqualTo(Origin.COPY_SOURCE);
     assertThat(Provenance.of(production, staging).allowsMergeIntoCluster()).isTrue();
-    assertThat(Provenance.of(staging, production).verdict()).isEqualTo(Verdict.UNRELATED);
+    assertThat(Provenance.of(staging, production).verdict()).isEqualTo(Origin.UNRELATED);
   }
 
   @Test
   void unauthenticSnapshotIsNotTheSources() throws IOException {
     OpenSnapshot unchecked = with(production, production.keyMaterial(), Authenticity.UNCHECKED);
 
-    assertThat(Provenance.of(unchecked, staging).verdict()).isEqualTo(Verdict.UNRELATED);
+    assertThat(Provenance.of(unchecked, staging).verdict()).isEqualTo(Origin.UNRELATED);
   }
 
   @Test
@@ -83,7 +83,7 @@ final class ProvenanceTest {
             production.sealKeys(), staging.keyMaterial().rootKeyJson(), staging.keyring());
 
     assertThat(Provenance.of(with(staging, mixed, Authenticity.UNCHECKED), production).verdict())
-        .isEqualTo(Verdict.UNRELATED);
+        .isEqualTo(Origin.UNRELATED);
   }
 
   @Test

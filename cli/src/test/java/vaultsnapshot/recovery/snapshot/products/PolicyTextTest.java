@@ -64,8 +64,8 @@ final class PolicyTextTest {
           false | false | path "a/*" { capabilities = ["list"] } path "a/b" { capabilities = ["deny"] }
           """)
   void onlyCompetingWildcardsChangeListings(boolean inVault, boolean inOpenBao, String text) {
-    assertThat(ListingRules.mayAllowMoreIn(false, policy(text))).isEqualTo(inVault);
-    assertThat(ListingRules.mayAllowMoreIn(true, policy(text))).isEqualTo(inOpenBao);
+    assertThat(ListPermissionCheck.mayAllowMoreIn(false, policy(text))).isEqualTo(inVault);
+    assertThat(ListPermissionCheck.mayAllowMoreIn(true, policy(text))).isEqualTo(inOpenBao);
   }
 
   @Test

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.plan.IntendedOmission;
+import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.support.fakes.SimulatedCluster;
 import vaultsnapshot.vault.DataApi;
 
@@ -27,6 +27,6 @@ final class PoliciesTest {
 
     ApiItem policy = items.getFirst();
     assertThat(policy.comparer().compare(policy.name()).difference().omissions())
-        .containsExactly(IntendedOmission.UNSUPPORTED_FIELDS.note("FutureLimit"));
+        .containsExactly(OmissionReason.UNSUPPORTED_FIELDS.note("FutureLimit"));
   }
 }

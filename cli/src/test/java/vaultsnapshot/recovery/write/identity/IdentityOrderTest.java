@@ -25,8 +25,8 @@ import vaultsnapshot.recovery.apply.OperatorRights;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.PlanRunner;
 import vaultsnapshot.recovery.apply.PolicySources;
-import vaultsnapshot.recovery.apply.Probe;
 import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.compare.Difference;
@@ -147,11 +147,12 @@ final class IdentityOrderTest {
     private List<WriteStep> steps() {
       List<WriteStep> steps = new ArrayList<>();
       for (String policy : damaged.rewritten) {
-        Probe probe =
+        WriteProbe probe =
             () ->
                 live.rewritten.contains(policy)
-                    ? new Probe.Pending(() -> send(policy, () -> live.rewritten.remove(policy)))
-                    : Probe.DONE;
+                    ? new WriteProbe.Pending(
+                        () -> send(policy, () -> live.rewritten.remove(policy)))
+                    : WriteProbe.DONE;
         steps.addAll(Policies.steps("", change(Policies.pathOf("", policy)), probe, operator));
       }
       IdentityStore current =
@@ -227,7 +228,8 @@ final class IdentityOrderTest {
                 .anyMatch(
                     change -> denied.computeIfAbsent(change.path(), _ -> random.nextInt(3) == 0));
         marked.add(isDenied && !hasAllRights ? step.markedAsDenied() : step);
-        isRemovalDenied |= marked.getLast().isDenied() && step.phase() == Phase.REVOKE;
+        isRemovalDenied |=
+            marked.getLast().isDeniedAtStart() && step.phase() == Phase.REVOKE_ACCESS;
       }
       return marked;
     }

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.pause.PauseItem;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
@@ -91,7 +91,7 @@ public final class RoleTrials {
         .assertThat(revertedKinds)
         .containsAll(
             Stream.of(RoleKind.values())
-                .filter(kind -> !kind.isMapping() || Product.chosen() == Product.VAULT)
+                .filter(kind -> !kind.isUserOrGroupMapping() || Product.chosen() == Product.VAULT)
                 .toList());
   }
 
@@ -136,11 +136,11 @@ public final class RoleTrials {
     }
     store(role, current);
     try {
-      ((Probe.Pending) write.get().probe(api, item.mount())).write().run();
+      ((WriteProbe.Pending) write.get().probe(api, item.mount())).write().run();
       softly
           .assertThat(write.get().probe(api, item.mount()))
           .as("%s, %s", role.path(), title)
-          .isEqualTo(Probe.DONE);
+          .isEqualTo(WriteProbe.DONE);
       softly
           .assertThat(normalized(role, read(role)))
           .as("%s, %s", role.path(), title)

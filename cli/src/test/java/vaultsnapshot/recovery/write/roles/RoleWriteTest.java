@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.text.Json;
-import vaultsnapshot.recovery.apply.Probe;
+import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.pause.PauseItem;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
@@ -112,9 +112,9 @@ final class RoleWriteTest {
           data("{bind_secret_id: true, token_policies: [other]}"));
 
       DataApi api = DataApi.of(client.client(), new Secret("token"), "");
-      ((Probe.Pending) write.probe(api, write.mount())).write().run();
+      ((WriteProbe.Pending) write.probe(api, write.mount())).write().run();
 
-      assertThat(((Probe.Changed) write.probe(api, write.mount())).explanation())
+      assertThat(((WriteProbe.Changed) write.probe(api, write.mount())).explanation())
           .contains("differs in token_policies.");
     }
   }

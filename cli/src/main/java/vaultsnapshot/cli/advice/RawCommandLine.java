@@ -1,0 +1,152 @@
+package vaultsnapshot.cli.advice;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.core.config.SecretLookalikes;
+import vaultsnapshot.core.errors.InvalidInputException;
+
+/**
+ * A command line word by word. The parser forgets which words were neighbors, but that shows a
+ * missing quote or a stray space. The methods that edit the line return a copy, for a refusal to
+ * suggest.
+ *
+ * @param words the words after the command's name, with each {@code @FILE} replaced by its words
+ */
+public record RawCommandLine(CommandSpec command, List<String> words) {
+  private static final String END_OF_OPTIONS = "--";
+
+  /** Returns the line from which a command was parsed, even if parsing failed. */
+  public static RawCommandLine of(CommandSpec command) {
+    CommandLine root = command.root().commandLine();
+    List<String> words = new ArrayList<>(root.getParseResult().expandedArgs());
+    namesOf(command).forEach(words::remove);
+    return new RawCommandLine(command, List.copyOf(words));
+  }
+
+  /** Returns the words that select a command, such as "kv" and "get". */
+  private static List<String> namesOf(CommandSpec command) {
+    List<String> names = List.of(command.qualifiedName().split(" ", -1));
+    return names.subList(1, names.size());
+  }
+
+  public String word(int index) {
+    return words.get(index);
+  }
+
+  /** Returns the word before another, or an empty string at the start of the line. */
+  public String wordBefore(int index) {
+    return index <= 0 ? "" : words.get(index - 1);
+  }
+
+  /** Returns the index of {@code --}, after which no word is an option, or else the line's end. */
+  public int endOfOptions() {
+    return words.contains(END_OF_OPTIONS) ? words.indexOf(END_OF_OPTIONS) : words.size();
+  }
+
+  /** Returns the indexes of the words that are neither options nor their values. */
+  public List<Integer> positionalIndexes() {
+    List<Integer> indexes = new ArrayList<>();
+    int end = endOfOptions();
+    for (int i = 0; i < words.size(); i++) {
+      if (i > end || (i < end && optionOwning(i).isEmpty())) {
+        indexes.add(i);
+      }
+    }
+    return indexes;
+  }
+
+  /** Returns the option that a word names, or whose value it is. */
+  private Optional<OptionSpec> optionOwning(int index) {
+    return option(word(index).replaceFirst("(?s)=.*", ""))
+        .or(() -> option(wordBefore(index)).filter(option -> option.arity().min() > 0));
+  }
+
+  /** Returns whether a word names this option, or is its value. */
+  public boolean belongsTo(int index, String option) {
+    return index >= 0
+        && index < endOfOptions()
+        && optionOwning(index).map(OptionSpec::longestName).equals(Optional.of(option));
+  }
+
+  /** Returns the command's option with exactly this name, including its dashes. */
+  public Optional<OptionSpec> option(String name) {
+    return Optional.ofNullable(command.optionsMap().get(name));
+  }
+
+  /** Replaces the words from {@code firstIndex} to {@code lastIndex}, including both. */
+  public RawCommandLine replace(int firstIndex, int lastIndex, String... replacement) {
+    List<String> editedWords = new ArrayList<>(words.subList(0, firstIndex));
+    editedWords.addAll(List.of(replacement));
+    editedWords.addAll(words.subList(lastIndex + 1, words.size()));
+    return new RawCommandLine(command, editedWords);
+  }
+
+  public RawCommandLine insert(int index, String word) {
+    return replace(index, index, word, word(index));
+  }
+
+  public RawCommandLine remove(int index) {
+    return replace(index, index);
+  }
+
+  /** Removes an option and its value. */
+  public RawCommandLine withoutOption(String option) {
+    List<String> keptWords = new ArrayList<>();
+    for (int i = 0; i < words.size(); i++) {
+      if (!belongsTo(i, option)) {
+        keptWords.add(word(i));
+      }
+    }
+    return new RawCommandLine(command, keptWords);
+  }
+
+  /** Returns the same line, but one that only shows its plan. */
+  public RawCommandLine asDryRun() {
+    RawCommandLine line = withoutOption("--dry-run");
+    int end = line.endOfOptions();
+    return line.replace(end, end - 1, "--dry-run");
+  }
+
+  /** Returns a word for a message, in quotes, or a placeholder if it may be a secret. */
+  public String quotedWord(int index) {
+    String word = word(index);
+    if (SecretLookalikes.mayBeSecret(word)) {
+      return "An argument (hidden: looks like a secret)";
+    }
+    String quoted = SafeText.quote(word);
+    return quoted.equals(word) ? "'" + word + "'" : quoted;
+  }
+
+  /** Returns a refusal that ends with this line, as the one that was probably meant. */
+  public InvalidInputException errorWithSuggestion(String problem, CommandContext context) {
+    return new InvalidInputException(problem + probablyMeantAdvice(context));
+  }
+
+  public String probablyMeantAdvice(CommandContext context) {
+    return suggestionText("You probably meant:", context);
+  }
+
+  /**
+   * Returns a space, the introduction, and this line as a command to paste. Returns an empty string
+   * if the line may contain a secret.
+   */
+  public String suggestionText(String introduction, CommandContext context) {
+    if (words.stream().anyMatch(SecretLookalikes::mayBeSecret)) {
+      return "";
+    }
+    List<String> arguments = new ArrayList<>(namesOf(command));
+    // A guess must not confirm downtime, a restore or an undo, whose period could be too long.
+    RawCommandLine guess = withoutOption("--confirm");
+    for (int i = 0; i < guess.words.size(); i++) {
+      // The parser would read @NAME as a file of arguments.
+      boolean needsEscape = i < guess.endOfOptions() && guess.word(i).matches("(?s)@.+");
+      arguments.add(needsEscape ? "@" + guess.word(i) : guess.word(i));
+    }
+    return " " + introduction + CommandRenderer.withoutOptions(context).line(arguments);
+  }
+}

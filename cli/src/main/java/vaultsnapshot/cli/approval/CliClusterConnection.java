@@ -1,0 +1,132 @@
+package vaultsnapshot.cli.approval;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.cli.cluster.LiveSnapshots;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.context.Deadlines;
+import vaultsnapshot.cli.options.ClusterLogin;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.selection.DamageWarning;
+import vaultsnapshot.cli.terminal.ScriptInput;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.secret.Login;
+import vaultsnapshot.core.stream.StagedFile;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.vault.VaultClient;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
+import vaultsnapshot.core.vault.discovery.SealStatus;
+import vaultsnapshot.core.vault.discovery.ServingAddress;
+import vaultsnapshot.recovery.pause.ClusterConnection;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
+import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
+import vaultsnapshot.recovery.trust.SnapshotGate;
+import vaultsnapshot.vault.DataApi;
+
+/** Gives a command access to the cluster that it changes, and decrypts that cluster's snapshots. */
+public record CliClusterConnection(
+    CommandContext context,
+    ScriptInput input,
+    VaultClient vault,
+    SnapshotGate gate,
+    Optional<Path> spareKeyFile,
+    Task<ServingAddress> servingAddress)
+    implements ClusterConnection {
+
+  /** Creates an access that chooses its address on first use, and keeps it for the whole run. */
+  public CliClusterConnection(
+      CommandContext context,
+      ScriptInput input,
+      VaultClient vault,
+      SnapshotGate gate,
+      Optional<Path> spareKeyFile) {
+    this(
+        context,
+        input,
+        vault,
+        gate,
+        spareKeyFile,
+        Task.memoize(() -> ClusterLogin.awaitLeader(context, vault::chooseAddress)));
+  }
+
+  /** Returns a client for Vault's API in the user's namespace ({@code VAULT_NAMESPACE}). */
+  public DataApi api() throws IOException, InterruptedException {
+    return DataApi.of(vault, address(), ClusterLogin.requireToken(context), context.namespace());
+  }
+
+  public URI address() throws IOException, InterruptedException {
+    return servingAddress.run().address();
+  }
+
+  PlanReport.Cluster describeCluster() throws IOException, InterruptedException {
+    SealStatus status = servingAddress.run().seal();
+    return new PlanReport.Cluster(
+        address().toString(),
+        status.clusterId().orElse(""),
+        status.clusterName(),
+        context.namespace());
+  }
+
+  public CommandRenderer commandRenderer() {
+    return CommandRenderer.of(context, vault.parallelism(), spareKeyFile);
+  }
+
+  @Override
+  public VaultSession logIn() throws IOException, InterruptedException {
+    Optional<String> plannedId = servingAddress.run().seal().clusterId();
+    VaultClient client = vault.withDeadline(Deadlines.forTransfer());
+    ActiveNode node = ClusterLogin.awaitLeader(context, client::findActiveNodeOrDiagnose);
+    if (plannedId.isPresent() && !plannedId.get().equals(node.clusterId())) {
+      throw new ExplainedException(
+          "This run started with the cluster at %s (ID %s), but the active node %s belongs to another cluster (ID %s). Check VAULT_ADDR"
+              .formatted(address(), plannedId.get(), node.address(), node.clusterId()));
+    }
+    return client.login(node, new Login.Token(ClusterLogin.requireToken(context)));
+  }
+
+  @Override
+  public UnpackedArchive takeSnapshot(VaultSession session, StagedFile file)
+      throws IOException, InterruptedException {
+    return LiveSnapshots.unpack(context, session, file);
+  }
+
+  @Override
+  public OpenSnapshot decrypt(SealedSnapshot.Archive freshArchive)
+      throws IOException, InterruptedException {
+    return input.readKeysBeforeAnswers(() -> LiveSnapshots.decrypt(freshArchive, gate));
+  }
+
+  @Override
+  public void reportDamage(List<DamagedRecord> records) {
+    context.warn(DamageWarning.messageForCluster(records));
+  }
+
+  @Override
+  public Path temporaryDirectory() {
+    return context.temporaryDirectory();
+  }
+
+  @Override
+  public InstantSource clock() {
+    return context.clock();
+  }
+
+  /**
+   * Takes and decrypts a snapshot of the running cluster, only to get its current keyring. The
+   * snapshot's file is already deleted on return, so its data can't be read. The caller closes the
+   * result.
+   */
+  public OpenSnapshot takeSnapshotForKeys() throws IOException, InterruptedException {
+    try (StagedFile file = StagedFile.createIn(context.temporaryDirectory())) {
+      return LiveSnapshots.open(context, logIn(), file, gate);
+    }
+  }
+}

@@ -1,0 +1,248 @@
+package vaultsnapshot.cli.approval;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.cli.context.SecretPathConverter;
+import vaultsnapshot.cli.plan.Hint;
+import vaultsnapshot.cli.revert.RevertSelection;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.core.text.TextDecoder;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
+import vaultsnapshot.recovery.snapshot.names.IdentityPath;
+
+/**
+ * Reads the file passed to {@code --paths}, which contains output lines of {@code diff} or plain
+ * paths.
+ */
+public final class PathsFile {
+  private static final int MAX_BYTES = 16 << 20;
+
+  /**
+   * Matches the -, ~ or + at the start of a line of {@code diff}. Dashes count as -, because word
+   * processors and chat programs turn a hyphen into a dash.
+   */
+  private static final Pattern SIGN = Pattern.compile("([-~+\\u2013\\u2014\\u2212])\\h+");
+
+  /**
+   * Matches a path and the rest of its line. The path can be quoted as {@link Printable#shellWord}
+   * quotes it, in double quotes, or unquoted.
+   */
+  private static final Pattern PATH =
+      Pattern.compile(
+          "(?:'(?<single>[^']+)'|\\$'(?<escaped>[^']+)'|\"(?<double>[^\"]+)\"|(?<plain>[^\\h'\"\\u2018\\u201c$][^\\h]*))(?<rest>\\h.*)?");
+
+  private static final Pattern ESCAPE = Pattern.compile("\\\\(?:x(\\p{XDigit}{2})|\\\\)");
+
+  /**
+   * What can follow a path without a sign. After a single space, a word may be part of the path.
+   */
+  private static final Pattern TRAILING_DETAILS = Pattern.compile("(\\h\\h|\\t).*");
+
+  /** What can also follow an unquoted path with a sign. */
+  private static final Pattern TRAILING_LABEL =
+      Pattern.compile("\\h(#.*|(\\[pause]|\\.\\.\\.)(\\h.*)?)");
+
+  private static final String PLUS_SIGN_ADVICE =
+      "In the output of 'diff', + means added. If the lines came from a plan, change + to -";
+
+  private PathsFile() {}
+
+  /**
+   * The paths in a file.
+   *
+   * @param revertPaths the paths that an earlier {@code recover} or {@code undo} wrote into the
+   *     file, so that it can be reverted. They aren't typos if they match no change
+   * @param hasOnlyRevertPaths whether the file has no other paths
+   * @param addedLineCount the number of lines that were skipped because they start with +
+   */
+  public record PathFileContent(
+      List<RequestedPath> paths,
+      Set<String> revertPaths,
+      boolean hasOnlyRevertPaths,
+      long addedLineCount) {
+    public static final PathFileContent NONE = new PathFileContent(List.of(), Set.of(), false, 0);
+
+    public List<Hint> hints() {
+      return addedLineCount == 0
+          ? List.of()
+          : List.of(
+              Hint.forWholePlan(
+                  "Ignored %s with + in the --paths file. %s."
+                      .formatted(Amounts.count(addedLineCount, "line"), PLUS_SIGN_ADVICE)));
+    }
+  }
+
+  public static PathFileContent read(Path file) throws InvalidInputException {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+      if (bytes.length > MAX_BYTES) {
+        throw new InvalidInputException(
+            "--paths",
+            "%s is larger than %d MiB. Split it, or list parent paths instead of single items"
+                .formatted(file, MAX_BYTES >> 20));
+      }
+      String text = TextDecoder.decode(bytes);
+      List<RequestedPath> listedPaths = parse(text);
+      String revertLines =
+          text.lines()
+              .filter(line ->
+                  line.stripLeading().startsWith("~")
+                      && line.contains(RevertSelection.REVERT_LINE_SUFFIX.strip()))
+              .collect(Collectors.joining("\n"));
+      Set<String> revertPaths =
+          revertLines.isEmpty()
+              ? Set.of()
+              : parse(revertLines).stream().map(RequestedPath::path).collect(Collectors.toSet());
+      return new PathFileContent(
+          normalize(listedPaths),
+          revertPaths,
+          listedPaths.stream().map(RequestedPath::path).allMatch(revertPaths::contains),
+          linesOf(text).stream().filter(PathsFile::isAddedItemLine).count());
+    } catch (InvalidInputException invalid) {
+      throw invalid;
+    } catch (IOException unreadable) {
+      throw new InvalidInputException(
+          "--paths", "the file %s doesn't exist or can't be read".formatted(file));
+    }
+  }
+
+  /** Normalizes each path in the same way as a path on the command line, and drops empty paths. */
+  private static List<RequestedPath> normalize(List<RequestedPath> lines) {
+    List<RequestedPath> paths = new ArrayList<>();
+    for (RequestedPath line : lines) {
+      if (!SecretPathConverter.normalize(line.path()).isEmpty()) {
+        String path = new SecretPathConverter().convert(line.path());
+        paths.add(new RequestedPath(path, path, line.onlyPlace()));
+      }
+    }
+    return paths;
+  }
+
+  /**
+   * Parses the paths in a {@code --paths} file. Skips empty lines, comments, and the lines of
+   * {@code diff} for added items (+), because {@code recover} never deletes an item.
+   */
+  public static List<RequestedPath> parse(String text) throws InvalidInputException {
+    Set<RequestedPath> paths = new LinkedHashSet<>();
+    List<String> lines = linesOf(text);
+    for (int i = 0; i < lines.size(); i++) {
+      String line = lines.get(i);
+      Matcher sign = SIGN.matcher(line);
+      boolean hasSign = sign.lookingAt();
+      if (line.isEmpty() || line.startsWith("#") || isAddedItemLine(line)) {
+        continue;
+      }
+      if (line.contains("\uFFFD") || line.contains("\0")) {
+        throw invalidLineError(i, "isn't UTF-8. Save the file as UTF-8");
+      }
+      Matcher path = PATH.matcher(line.substring(hasSign ? sign.end() : 0));
+      if (!path.matches() || isAmbiguous(path, hasSign)) {
+        throw invalidLineError(
+            i,
+            "is neither a single path nor a line copied from the output of 'vault-snapshot diff'. Correct or remove the line. If a path contains spaces, put it in straight quotes, as in 'secret/my app'");
+      }
+      String name = nameIn(path);
+      // A diff line such as "~ secret/" means that the mount was moved, so it selects only the
+      // mount's location, not its items.
+      boolean isMove =
+          hasSign
+              && sign.group(1).equals("~")
+              && name.endsWith("/")
+              && IdentityPath.parseIfByName(name).isEmpty();
+      paths.add(new RequestedPath(name, name, isMove));
+    }
+    if (paths.isEmpty()) {
+      throw new InvalidInputException(
+          "--paths",
+          "the file lists no paths to recover. List one path per line. Lines with + are ignored. "
+              + PLUS_SIGN_ADVICE);
+    }
+    return List.copyOf(paths);
+  }
+
+  /** Returns the trimmed lines, without the ANSI color codes that grep can add. */
+  private static List<String> linesOf(String text) {
+    return text.replaceAll("\\e\\[[\\d;]*[mK]", "")
+        .lines()
+        .map(line -> line.replaceAll("^[\\h\\uFEFF\\u200B]+|[\\h\\u001A\\u200B]+$", ""))
+        .toList();
+  }
+
+  private static boolean isAddedItemLine(String line) {
+    return line.startsWith("+") && SIGN.matcher(line).lookingAt();
+  }
+
+  /** Returns whether the text after a path may be the rest of a name with spaces. */
+  private static boolean isAmbiguous(Matcher path, boolean hasSign) {
+    String rest = path.group("rest");
+    if (rest == null || TRAILING_DETAILS.matcher(rest).matches()) {
+      return false;
+    }
+    return !hasSign || (path.group("plain") != null && !TRAILING_LABEL.matcher(rest).matches());
+  }
+
+  /** Splits an answer at the prompt into paths, which may be quoted as a plan prints them. */
+  public static List<String> splitPaths(String answer) {
+    List<String> words = new ArrayList<>();
+    String rest = answer.strip();
+    while (!rest.isEmpty()) {
+      Matcher path = PATH.matcher(rest);
+      boolean isMatch = path.matches();
+      words.add(isMatch ? nameIn(path) : rest);
+      rest =
+          isMatch
+              ? Objects.requireNonNullElse(path.group("rest"), "").replaceFirst("^\\h+", "")
+              : "";
+    }
+    return words;
+  }
+
+  private static String nameIn(Matcher path) {
+    return path.group("escaped") != null
+        ? unescape(path.group("escaped"))
+        : Stream.of("single", "double", "plain")
+            .map(path::group)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElseThrow();
+  }
+
+  /**
+   * Returns the error for an invalid line. The message gives only the line number, because the line
+   * could contain a secret.
+   */
+  private static InvalidInputException invalidLineError(int index, String problem) {
+    return new InvalidInputException("--paths", "line %d %s".formatted(index + 1, problem));
+  }
+
+  /**
+   * Decodes the backslash escapes of a shell's {@code $'...'} string. Each hexadecimal escape is
+   * one byte of UTF-8.
+   */
+  private static String unescape(String text) {
+    String bytes = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    String plain =
+        ESCAPE
+            .matcher(bytes)
+            .replaceAll(escape ->
+                Matcher.quoteReplacement(
+                    escape.group(1) == null
+                        ? "\\"
+                        : Character.toString(Integer.parseInt(escape.group(1), 16))));
+    return new String(plain.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+  }
+}

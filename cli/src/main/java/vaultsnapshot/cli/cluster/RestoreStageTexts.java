@@ -1,0 +1,128 @@
+package vaultsnapshot.cli.cluster;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.cluster.NamespaceWithSeal;
+import vaultsnapshot.recovery.cluster.PauseState;
+import vaultsnapshot.recovery.cluster.RateLimits;
+import vaultsnapshot.recovery.restore.send.RestoreEffect;
+import vaultsnapshot.recovery.restore.send.RestoreStage;
+
+/**
+ * The progress and status messages of a restore. A pause of {@code recover} or {@code undo} uses
+ * them too, because it also restores a snapshot.
+ */
+public final class RestoreStageTexts {
+  public static final String NO_DEADLOCK_GUARD_WARNING =
+      "Warning: The CLI couldn't observe autopilot, so it can't time the restore to avoid a rare deadlock in Vault. The restore continues, so don't interrupt it. For the causes, and if Vault hangs, see docs/outage/restore-hangs.md";
+
+  private static final String END_PAUSE_COMMAND =
+      CommandRenderer.withoutInheritedSettings().inline("end-pause");
+
+  public static final String END_PAUSE_DENIED_WARNING =
+      "Your token isn't allowed to end the pause, so clients may still get HTTP 429. Leave this command running, because it retries for up to 5 minutes. Now ask an administrator to run: "
+          + END_PAUSE_COMMAND;
+
+  private RestoreStageTexts() {}
+
+  /** Returns the progress message for a stage of a restore or pause. */
+  public static String describeStage(RestoreStage stage) {
+    return switch (stage) {
+      case PAUSING ->
+          "Pausing client requests (downtime starts now). If this command is killed, Vault may keep rejecting requests until you run: "
+              + END_PAUSE_COMMAND;
+      case RETRYING_PAUSE ->
+          "Vault may have written new data since the recovery began. Starting over automatically, so that this data isn't overwritten.";
+      case SENDING -> "Restoring. Don't interrupt this.";
+      case APPLYING -> "The node accepted the snapshot. Waiting for the node to apply it.";
+      case STILL_APPLYING ->
+          "Still waiting for the node. A large snapshot can take several minutes. If the node's log has"
+              + " 'stopping raft active node' with no 'applying snapshot' after it, Vault has deadlocked"
+              + " and needs a restart: see docs/outage/restore-hangs.md";
+      case ENDING_PAUSE -> "Resuming client requests.";
+      case WAITING_FOR_NODE ->
+          "Client requests can't be resumed until a node is active. Waiting for up to 5"
+              + " minutes.";
+      case ENDING_PAUSE_BEFORE_EXIT ->
+          "Client requests are still paused. Trying to resume them before this command exits. If that fails, run: "
+              + END_PAUSE_COMMAND;
+    };
+  }
+
+  /** Returns a message that says whether a failed restore has changed the cluster's data. */
+  public static String describeEffect(RestoreEffect effect) {
+    return switch (effect) {
+      case UNCHANGED -> "The cluster was not changed.";
+      case UNCLEAR ->
+          "It is unclear whether the cluster was changed. Check the node's log for a recent 'applying snapshot' line. If there is one, the restore has started: let it finish, and check the data before you retry.";
+      case ACCEPTED ->
+          "The node accepted the snapshot and continues to apply it, even though this command has stopped. The node's log shows when it is done.";
+      case APPLIED -> "The cluster has the restored data.";
+    };
+  }
+
+  /**
+   * Returns a message that says whether a pause is still blocking clients, and if so, how to
+   * unblock them.
+   */
+  public static String describePauseState(PauseState state, String vaultCliName) {
+    if (!state.quotasNotReverted().isEmpty()) {
+      return stuckPauseAdvice(state.quotasNotReverted(), vaultCliName);
+    }
+    if (!state.quotasLeftUnlimited().isEmpty()) {
+      return "The pause of client requests has ended. However, the CLI couldn't find the original rates of the quotas that it had lowered to block clients. These quotas are now unlimited, so set their rates again:"
+          + state.quotasLeftUnlimited().stream()
+              .map(path -> "\n  " + Printable.shellWord(path))
+              .collect(Collectors.joining());
+    }
+    return switch (state.clients()) {
+      case NOT_PAUSED -> "Client requests were not paused.";
+      case PAUSE_ENDED -> "The pause of client requests has ended.";
+      case MAY_BE_PAUSED ->
+          "Client requests may still be paused (rejected with HTTP 429). When a node is active, log in as an administrator and run: "
+              + END_PAUSE_COMMAND;
+    };
+  }
+
+  /** Never suggests writing the quota configuration, from which {@code end-pause} reads. */
+  private static String stuckPauseAdvice(List<String> paths, String vaultCliName) {
+    String advice =
+        "The pause hasn't fully ended, so clients may still get HTTP 429. The CLI couldn't reset %s. Don't edit %s, which may still hold your original settings. With an administrator's token, run: %s"
+            .formatted(
+                Printable.escapeLine(String.join(", ", paths)),
+                RateLimits.CONFIG_PATH,
+                END_PAUSE_COMMAND);
+    String deleteCommands =
+        paths.stream()
+            .filter(path -> !path.equals(RateLimits.CONFIG_PATH))
+            .map(Printable::shellWord)
+            .map(path ->
+                "\n  %s read %s\n  %s delete %s".formatted(vaultCliName, path, vaultCliName, path))
+            .collect(Collectors.joining());
+    return deleteCommands.isEmpty()
+        ? advice
+        : advice
+            + "\nIf that fails too, delete the quotas with these commands, run 'end-pause' again, and then recreate your own quotas with their original rates:"
+            + deleteCommands;
+  }
+
+  public static String selfSealedNamespacesWarning(NamespaceWithSeal namespace) {
+    String arguments =
+        (namespace.parentPath().isEmpty()
+                ? ""
+                : "-namespace=" + Printable.shellWord(namespace.parentPath()) + " ")
+            + Printable.shellWord(namespace.name());
+    return """
+    After the data is written, %s will be unavailable until you seal the parent namespace %s and unseal it with its own keys:
+      bao namespace seal %s
+      bao namespace unseal %s\
+    """
+        .formatted(
+            Printable.escapeLine(String.join(", ", namespace.descendantPaths())),
+            Printable.escapeLine(namespace.path()),
+            arguments,
+            arguments);
+  }
+}

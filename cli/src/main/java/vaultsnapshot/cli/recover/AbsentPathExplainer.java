@@ -1,0 +1,113 @@
+package vaultsnapshot.cli.recover;
+
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.approval.PlanExecution;
+import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.notes.NoteRenderer;
+import vaultsnapshot.cli.plan.text.PlanTimes;
+import vaultsnapshot.cli.terminal.ListLimit;
+import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
+
+/** Explains why a snapshot lacks some of the requested paths. */
+final class AbsentPathExplainer {
+  private static final int MAX_EXPLAINED_PATHS = 3;
+
+  private final PlanExecution execution;
+  private final PlanReport report;
+  private final boolean mayNeedNamespaceHint;
+  private boolean hasListedPaths;
+  private boolean hasExplainedPaths;
+
+  /**
+   * Creates the explanations for one plan.
+   *
+   * @param hasNamespaces whether the snapshot contains any namespaces
+   */
+  AbsentPathExplainer(PlanExecution execution, PlanReport report, boolean hasNamespaces) {
+    this.execution = execution;
+    this.report = report;
+    this.mayNeedNamespaceHint =
+        hasNamespaces
+            && report.plan().skipped().stream()
+                .noneMatch(skip -> skip.hasReason(ItemProblem.FIELDS_NOT_IN_SNAPSHOT))
+            && execution.context().namespace().isEmpty();
+  }
+
+  /**
+   * Reports the paths that the snapshot lacks, before the user is asked to search older snapshots.
+   * The items were probably deleted, so on a terminal, hints about possible typos are held back for
+   * now.
+   */
+  void reportBeforeSearch(Collection<RequestedPath> paths) {
+    if (!execution.interaction().isOnTerminal()) {
+      explainOnce(paths);
+      return;
+    }
+    printReasons(note -> !note.isSpellingHint(), _ -> true);
+    hasListedPaths = true;
+  }
+
+  /**
+   * Explains why the snapshot lacks these paths, with hints about possible typos. Omits anything
+   * that was already printed.
+   */
+  void explainOnce(Collection<RequestedPath> paths) {
+    if (hasExplainedPaths || paths.isEmpty()) {
+      return;
+    }
+    Set<String> wantedPaths = paths.stream().map(RequestedPath::path).collect(Collectors.toSet());
+    printReasons(
+        note -> !hasListedPaths || note.isSpellingHint(),
+        skip -> wantedPaths.contains(skip.path().text()));
+    if (mayNeedNamespaceHint) {
+      execution
+          .context()
+          .inform(
+              "If the item is in a namespace, start the path with that namespace, or set VAULT_NAMESPACE.");
+    }
+    hasExplainedPaths = true;
+  }
+
+  /**
+   * Returns whether {@link #reportBeforeSearch} would only say that the snapshot lacks the paths.
+   */
+  boolean hasOnlyPlainAbsences() {
+    return report.plan().skipped().stream()
+        .flatMap(skip -> skip.reasons().stream())
+        .allMatch(note -> note.isSpellingHint() || note.is(ItemProblem.NOT_IN_SNAPSHOT));
+  }
+
+  private void printReasons(Predicate<Note> isShown, Predicate<Skip> isWanted) {
+    List<String> texts =
+        report.plan().skipped().stream()
+            .filter(skip -> skip.category() == Skip.Category.ABSENT)
+            .filter(isWanted)
+            .map(skip ->
+                skip.reasons().stream()
+                    .filter(isShown)
+                    .map(note -> new NoteRenderer(report, skip.path(), note).text())
+                    .collect(Collectors.joining("\n")))
+            .filter(text -> !text.isEmpty())
+            .toList();
+    (execution.options().listsAll(execution.context())
+            ? texts
+            : new ListLimit(MAX_EXPLAINED_PATHS).shorten(texts))
+        .forEach(execution.context()::inform);
+    // If backups have stopped, the newest snapshot can be older than the item.
+    if (!texts.isEmpty() && !hasListedPaths && execution.interaction().isOnTerminal()) {
+      Instant takenAt = report.snapshots().getFirst().takenAt();
+      Instant now = execution.context().clock().instant();
+      execution
+          .context()
+          .inform("This snapshot is from %s.".formatted(PlanTimes.formatWithAge(takenAt, now)));
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.cli.plan.Hint;
+import vaultsnapshot.cli.plan.suggest.SuggestedUndo;
+import vaultsnapshot.cli.selection.SnapshotHistory;
+import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
+import vaultsnapshot.cli.selection.SnapshotWithFile;
+import vaultsnapshot.cli.selection.TemporarySnapshot;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.plan.Plan;
+import vaultsnapshot.recovery.plan.PlannedChange;
+import vaultsnapshot.recovery.recover.PlannedRecover;
+import vaultsnapshot.recovery.search.RepeatedEdits;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+
+/**
+ * The hints for items whose later edits a plan would revert too.
+ *
+ * @param snapshotLocation the location of the plan's snapshot
+ * @param nextSnapshotLocation the location of the next snapshot
+ */
+record LaterEditHints(
+    String snapshotLocation, String nextSnapshotLocation, RepeatedEdits repeatedEdits) {
+  static final LaterEditHints NONE = new LaterEditHints("", "", RepeatedEdits.NONE);
+
+  /**
+   * Compares a plan with that of the next newer snapshot.
+   *
+   * @param newerPlan a plan from any newer snapshot, which must be open
+   */
+  static LaterEditHints find(
+      SnapshotRecovery recovery, SnapshotHistory history, SnapshotPlan plan, SnapshotPlan newerPlan)
+      throws IOException, InterruptedException {
+    Optional<Entry> next =
+        history.entriesAfter(plan.location()).stream()
+            .filter(entry -> !entry.isPreRestoreBackup())
+            .findFirst();
+    if (next.isEmpty() || !plan.suitsUndoCommand()) {
+      return NONE;
+    }
+    try {
+      if (newerPlan.location().equals(next.get().location())) {
+        return between(plan, newerPlan);
+      }
+      // The newer snapshot's keyring opens this one without another prompt.
+      try (SnapshotWithFile nextSnapshot =
+          SnapshotWithFile.unseal(
+              TemporarySnapshot.unpack(recovery.context(), history.select(next.get())),
+              file ->
+                  recovery.gate().openUncheckedForAdvice(file, newerPlan.opened().snapshot()))) {
+        PlannedRecover run = plan.plannedRun();
+        return between(
+            plan, recovery.plan(run.request(), run.leftOut(), nextSnapshot, plan.snapshotChoice()));
+      }
+    } catch (ExplainedException unreadable) {
+      // The plan is still valid without this advice.
+      return NONE;
+    }
+  }
+
+  /** Compares the plans of two consecutive snapshots, which must both be open. */
+  private static LaterEditHints between(SnapshotPlan olderPlan, SnapshotPlan next)
+      throws IOException, InterruptedException {
+    return new LaterEditHints(
+        olderPlan.location(),
+        next.location(),
+        RepeatedEdits.between(olderPlan.plannedRun(), next.plannedRun()));
+  }
+
+  List<Hint> hintsFor(Plan plan, String location, CommandRenderer commandRenderer) {
+    return plan.changes().stream()
+        .filter(change ->
+            location.equals(snapshotLocation) && change.action() == PlannedChange.Action.UPDATE)
+        .map(PlannedChange::path)
+        .flatMap(item -> hintFor(item, commandRenderer).stream())
+        .toList();
+  }
+
+  private Optional<Hint> hintFor(FullPath item, CommandRenderer commandRenderer) {
+    if (repeatedEdits.policiesEditedTwice().contains(item)) {
+      return Optional.of(
+          Hint.of(
+              item,
+              "This also reverts edits made after the next snapshot. To keep them, edit the policy by hand instead."));
+    }
+    return commandRenderer
+        .render(
+            SuggestedUndo.of(snapshotLocation, Optional.of(nextSnapshotLocation), List.of(item)))
+        .filter(_ -> repeatedEdits.itemsThatUndoCanMerge().contains(item))
+        .map(command ->
+            Hint.of(
+                item,
+                "This also reverts edits made after the next snapshot. An undo may keep those later edits, so consider running this instead:"
+                    + command));
+  }
+}

@@ -1,0 +1,205 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import vaultsnapshot.cli.advice.RawCommandLine;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.context.SecretPathConverter;
+import vaultsnapshot.cli.selection.OlderSnapshots;
+import vaultsnapshot.cli.selection.SnapshotDownloads;
+import vaultsnapshot.cli.selection.SnapshotWithFile;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.write.api.LiveMount;
+import vaultsnapshot.recovery.write.api.LiveSecretReader;
+
+/**
+ * Refuses a recover command with a leftover word, before its first plan. A mount or a secret can
+ * have any name, so a word that {@link StrayArguments} doubts is only refused if no such path
+ * exists.
+ *
+ * <p>Each {@code index} is that of a PATH in the typed line.
+ */
+record StrayArgumentCheck(
+    StrayArguments leftoverWords, RecoveryRequest request, SnapshotRecovery recovery) {
+  /** Lists the snapshots before the chosen one. That can take many requests, so it is put off. */
+  @FunctionalInterface
+  interface OlderSnapshotsSource {
+    Optional<OlderSnapshots> list() throws IOException, InterruptedException;
+  }
+
+  /**
+   * Refuses the words that need no snapshot to be judged, so that nobody enters keys for nothing.
+   */
+  void requireNoObviousLeftovers() throws IOException, InterruptedException {
+    for (int index : typedLine().positionalIndexes()) {
+      if (leftoverWords.isObviouslyLeftover(index) && !probeClusterForPath(index)) {
+        throw leftoverWords.leftoverWordError(index);
+      }
+    }
+  }
+
+  /** Refuses the first doubtful word that is in neither the cluster nor any of these snapshots. */
+  void requireDoubtfulPathsExist(
+      SnapshotWithFile chosenSnapshot, OlderSnapshotsSource olderSnapshots)
+      throws IOException, InterruptedException {
+    // If the only path is unknown, nothing is written, and the plan lists similar paths.
+    if (request.selection().paths().size() < 2) {
+      return;
+    }
+    SnapshotMounts mounts = new SnapshotMounts(chosenSnapshot.snapshot());
+    for (int index : typedLine().positionalIndexes()) {
+      Optional<String> joinedPath = findSplitPath(chosenSnapshot, mounts, index);
+      boolean isDoubtful = joinedPath.isPresent() || leftoverWords.isDoubtful(index);
+      if (!isDoubtful
+          || !isStillRequested(index)
+          || mayHavePath(mounts, index)
+          || probeClusterForPath(index)) {
+        continue;
+      }
+      Optional<OlderSnapshots> candidates = olderSnapshots.list();
+      if (candidates.isEmpty()
+          || !searchOlderSnapshots(candidates.get(), index, chosenSnapshot.snapshot())) {
+        throw joinedPath.isPresent()
+            ? leftoverWords.splitPathError(index, joinedPath.get())
+            : leftoverWords.leftoverWordError(index);
+      }
+    }
+  }
+
+  /** A URL or a glob is no longer requested once the user has accepted its correction. */
+  private boolean isStillRequested(int index) {
+    return request.commandLineSelection().paths().stream()
+        .anyMatch(path -> path.path().equals(fullPathAt(index)));
+  }
+
+  /**
+   * Returns the path that a word without a mount spells together with the PATH before it, as in
+   * {@code secret/ app/db}, or {@code secret/old db} without quotes.
+   */
+  private Optional<String> findSplitPath(
+      SnapshotWithFile chosenSnapshot, SnapshotMounts mounts, int index)
+      throws IOException, InterruptedException {
+    if (mounts.findMountOf(fullPathAt(index)).isPresent()
+        || !typedLine().positionalIndexes().contains(index - 1)) {
+      return Optional.empty();
+    }
+    for (String separator : List.of("", " ")) {
+      String joinedPath = typedLine().wordBefore(index) + separator + typedLine().word(index);
+      RequestedPath path =
+          RequestedPath.of(new SecretPathConverter().convert(joinedPath))
+              .withNamespacePrefix(FullPath.namespacePrefix(context().namespace()));
+      if (mounts.findMountOf(path.path()).isPresent()
+          && recovery.hasItemsAt(path, chosenSnapshot)) {
+        return Optional.of(joinedPath);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns false only if a snapshot certainly has nothing at a word's path. */
+  private boolean mayHavePath(SnapshotMounts mounts, int index) throws IOException {
+    String path = fullPathAt(index);
+    String namespace = mounts.namespacePathOf(path + "/");
+    // The plan has its own refusals for a namespace, and for one that it can't decrypt.
+    if (namespace.equals(path) || mounts.namespace(namespace).isEmpty()) {
+      return true;
+    }
+    Optional<NamespacedMount> mount = mounts.findMountOf(path);
+    if (mount.isEmpty()) {
+      return false;
+    }
+    boolean isBelowMount = path.length() > mount.get().pathText().length();
+    return !isBelowMount
+        || !isKv(mount.get().entry().typeAndVersion())
+        || hasSecretAt(mounts, path);
+  }
+
+  private static boolean hasSecretAt(SnapshotMounts mounts, String path) throws IOException {
+    NamespacedMount mount = mounts.findMountOf(path).orElseThrow();
+    String relativePath = path.substring(FullPath.namespacePrefix(mount.namespace()).length());
+    AtomicBoolean isFound = new AtomicBoolean();
+    try {
+      new KvSecretReader(mounts.namespaceContaining(mount))
+          .list(SecretPathConverter.normalize(relativePath), _ -> isFound.set(true));
+    } catch (ExplainedException partlyReadable) {
+      // The plan reports an incomplete or damaged engine.
+    }
+    return isFound.get();
+  }
+
+  private boolean probeClusterForPath(int index) throws IOException, InterruptedException {
+    String path = leftoverWords.pathAt(index).path();
+    Optional<LiveMount> mount = LiveMount.find(request.api(), path);
+    if (mount.isEmpty()) {
+      return false;
+    }
+    // In other engines, a read can create credentials.
+    if (path.length() <= mount.get().path().length() || !isKv(mount.get().typeAndVersion())) {
+      return true;
+    }
+    String name = path.substring(mount.get().path().length());
+    LiveSecretReader secretReader = new LiveSecretReader(mount.get(), name);
+    return Task.runOrEmptyOnPermanentFailure(() -> secretReader.readCurrent().isPresent())
+        .orElse(false);
+  }
+
+  /**
+   * Searches older snapshots without a question. The usual search asks only after the first plan is
+   * applied, and an earlier question would take a script's answer to that plan.
+   */
+  private boolean searchOlderSnapshots(
+      OlderSnapshots olderSnapshots, int index, OpenSnapshot chosenSnapshot)
+      throws IOException, InterruptedException {
+    context()
+        .inform(
+            "%s isn't in this snapshot or the cluster. Before anything is written, looking for it in %s. If it is a typo, press Ctrl-C."
+                .formatted(typedLine().quotedWord(index), olderSnapshots.describeCountAndSize()));
+    AtomicBoolean isFound = new AtomicBoolean();
+    try (SnapshotDownloads downloads =
+        new SnapshotDownloads(context(), olderSnapshots.history(), olderSnapshots.newestFirst())) {
+      olderSnapshots.search(entry -> {
+        try (SnapshotWithFile candidate =
+            SnapshotWithFile.unseal(
+                downloads.fetch(entry),
+                file -> recovery.gate().openUncheckedForAdvice(file, chosenSnapshot))) {
+          isFound.set(mayHavePath(new SnapshotMounts(candidate.snapshot()), index));
+        } catch (ExplainedException unreadable) {
+          context()
+              .inform(
+                  "Not searched: %s: %s"
+                      .formatted(Printable.escapeLine(entry.name()), unreadable.getMessage()));
+        }
+        return isFound.get();
+      });
+    }
+    return isFound.get();
+  }
+
+  private static boolean isKv(String mountKind) {
+    return mountKind.equals(Mount.KV_V1) || mountKind.equals(Mount.KV_V2);
+  }
+
+  private String fullPathAt(int index) {
+    return FullPath.namespacePrefix(context().namespace()) + leftoverWords.pathAt(index).path();
+  }
+
+  private RawCommandLine typedLine() {
+    return leftoverWords.line();
+  }
+
+  private CommandContext context() {
+    return leftoverWords.context();
+  }
+}

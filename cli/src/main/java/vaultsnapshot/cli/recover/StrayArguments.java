@@ -1,0 +1,201 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import vaultsnapshot.cli.advice.RawCommandLine;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.context.SecretPathConverter;
+import vaultsnapshot.cli.selection.SnapshotFile;
+import vaultsnapshot.cli.selection.TimeConverter;
+import vaultsnapshot.cli.selection.UnquotedTimes;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.recover.model.RequestedPath;
+
+/**
+ * Judges by their spelling and place which PATH arguments of {@code recover} were meant as
+ * something else, and words the refusal. The parser makes a PATH of every word that it doesn't
+ * understand, and the rest of such a line would write what nobody asked for. {@link
+ * StrayArgumentCheck} looks up the doubtful words.
+ *
+ * <p>Each {@code index} is that of a PATH in the line.
+ */
+record StrayArguments(RawCommandLine line, CommandContext context) {
+  private static final byte[] GZIP_MAGIC = {0x1f, (byte) 0x8b};
+  private static final String EXCLUDE_OPTION = "--exclude";
+  private static final String SNAPSHOT_OPTION = "--snapshot";
+
+  /** Returns the path that a word selects, relative to the user's namespace. */
+  RequestedPath pathAt(int index) {
+    return RequestedPath.of(new SecretPathConverter().convert(line.word(index)));
+  }
+
+  /**
+   * Fails for {@code secret/app/ --exclude secret/app/a secret/app/b}, which would recover {@code
+   * b}. As a PATH, that word adds nothing, so it was meant as another exclusion.
+   *
+   * @param pathsFromFile the paths of the {@code --paths} file
+   */
+  void requireOnePathPerExclude(List<RequestedPath> pathsFromFile) throws InvalidInputException {
+    List<Integer> pathIndexes = line.positionalIndexes();
+    for (int firstIndex : pathIndexes) {
+      if (!line.belongsTo(firstIndex - 1, EXCLUDE_OPTION)) {
+        continue;
+      }
+      int end = firstIndex;
+      while (pathIndexes.contains(end) && isCoveredByOtherPath(end, pathsFromFile)) {
+        end++;
+      }
+      if (end > firstIndex) {
+        throw lineWithExcludes(firstIndex, end)
+            .errorWithSuggestion(
+                "%s would be recovered, because --exclude takes only one path. Repeat --exclude for each path."
+                    .formatted(line.quotedWord(firstIndex)),
+                context);
+      }
+    }
+  }
+
+  private boolean isCoveredByOtherPath(int index, List<RequestedPath> pathsFromFile) {
+    RequestedPath path = pathAt(index);
+    // A line that only moves a mount back selects none of its items.
+    return pathsFromFile.stream().anyMatch(other -> !other.onlyPlace() && other.contains(path))
+        || line.positionalIndexes().stream()
+            .anyMatch(other -> other != index && pathAt(other).contains(path));
+  }
+
+  private RawCommandLine lineWithExcludes(int firstIndex, int end) {
+    RawCommandLine correctedLine = line;
+    for (int index = end - 1; index >= firstIndex; index--) {
+      correctedLine = correctedLine.insert(index, EXCLUDE_OPTION);
+    }
+    return correctedLine;
+  }
+
+  /** Returns whether a word is so unlike a path that reading snapshots for it isn't worthwhile. */
+  boolean isObviouslyLeftover(int index) {
+    String word = line.word(index);
+    boolean hasClockTime = word.contains(":") && (isTime(word) || UnquotedTimes.isZone(word));
+    return hasClockTime
+        || continuesSnapshotTime(index)
+        || isSnapshotLocation(word)
+        || isBooleanAfterFlag(index);
+  }
+
+  private boolean continuesSnapshotTime(int index) {
+    return line.belongsTo(index - 1, SNAPSHOT_OPTION) && UnquotedTimes.isSecondHalf(line, index);
+  }
+
+  /**
+   * A relative name such as backups/vault.snap doesn't count: a secret can be named like a file.
+   */
+  private static boolean isSnapshotLocation(String word) {
+    return word.startsWith("s3://")
+        || (word.matches("(?s)[^/]*|\\.{0,2}/.*") && isGzippedFile(word));
+  }
+
+  /** Returns whether a word is a mistake unless a snapshot or the cluster has such a path. */
+  boolean isDoubtful(int index) {
+    String word = line.word(index);
+    return !pathAt(index).path().contains("/")
+        // Text from a web page has typographic dashes, and no-break spaces that don't split words.
+        || word.matches("(?s)[\\p{Z}\\p{Pd}\\u2212].*|.*\\p{Z}--\\w.*")
+        || UnquotedTimes.isZone(word)
+        || looksLikeSnapshotName(word);
+  }
+
+  private static boolean isTime(String word) {
+    return TimeConverter.parseUpperBound(word).isPresent()
+        || TimeConverter.isBareTime(word)
+        || TimeConverter.parseAge(word).isPresent();
+  }
+
+  private boolean isBooleanAfterFlag(int index) {
+    return line.word(index).matches("(?i)true|false")
+        && line.option(line.wordBefore(index))
+            .filter(option -> option.arity().max() == 0)
+            .isPresent();
+  }
+
+  private static boolean looksLikeSnapshotName(String word) {
+    return word.matches("(?s)s3://.*|.*\\.snap(shot)?(\\.gz)?|newest|latest")
+        || SnapshotName.clusterOf(word + ".snap").isPresent()
+        || isGzippedFile(word);
+  }
+
+  private static boolean isGzippedFile(String word) {
+    Optional<Path> file = SnapshotFile.findPath(word);
+    if (file.isEmpty()) {
+      return false;
+    }
+    try (InputStream content = Files.newInputStream(file.get())) {
+      return Arrays.equals(content.readNBytes(GZIP_MAGIC.length), GZIP_MAGIC);
+    } catch (IOException unreadable) {
+      return false;
+    }
+  }
+
+  /** Returns the refusal of a word that continues the PATH before it, after a stray space. */
+  InvalidInputException splitPathError(int index, String joinedPath) {
+    return line.replace(index - 1, index, joinedPath)
+        .errorWithSuggestion(
+            "The space before %s splits a path into two.".formatted(line.quotedWord(index)),
+            context);
+  }
+
+  /** Returns the refusal of a word that is no path, with the best guess at what it is. */
+  InvalidInputException leftoverWordError(int index) {
+    String word = line.word(index);
+    String messageStart = line.quotedWord(index) + " is read as a PATH";
+    if (isBooleanAfterFlag(index)) {
+      String flag = line.wordBefore(index);
+      return line.replace(index - 1, index, flag + "=" + word.toLowerCase(Locale.ROOT))
+          .errorWithSuggestion(
+              messageStart + ", because %s takes no separate value.".formatted(flag), context);
+    }
+    if (continuesSnapshotTime(index)) {
+      return new InvalidInputException(
+          UnquotedTimes.findRefusalMessage(line, context).orElseThrow());
+    }
+    boolean lacksSnapshotOption = line.withoutOption(SNAPSHOT_OPTION).equals(line);
+    if (lacksSnapshotOption && (isTime(word) || looksLikeSnapshotName(word))) {
+      int start = UnquotedTimes.isSecondHalf(line, index) ? index - 1 : index;
+      return UnquotedTimes.joinAll(line.insert(start, SNAPSHOT_OPTION))
+          .errorWithSuggestion(
+              messageStart + ". A snapshot or its time needs --snapshot.", context);
+    }
+    String option = "--" + word.replaceFirst("^--", "");
+    if (line.option(option).isPresent()) {
+      int firstIndex = line.wordBefore(index).equals("--") ? index - 1 : index;
+      return line.replace(firstIndex, index, option)
+          .errorWithSuggestion(messageStart + ", not as an option.", context);
+    }
+    if (line.belongsTo(index - 1, SNAPSHOT_OPTION) && mayBePartOfTime(word)) {
+      // Without this word, the line would select another time than the user meant.
+      return new InvalidInputException(
+          messageStart
+              + ". Type the snapshot's time as one word, with 24 hours and an offset, as in 2026-11-22T14:00+01:00.");
+    }
+    String labelAdvice =
+        lacksSnapshotOption ? " If it is a snapshot's label, put --snapshot before it." : "";
+    // The line without the word may be broader than intended, so it is only offered as a dry run.
+    return new InvalidInputException(
+        messageStart
+            + ", but neither the snapshot nor the cluster has it. If it is a mount, end it with a slash."
+            + labelAdvice
+            + line.remove(index)
+                .asDryRun()
+                .suggestionText("To see the plan without it, run:", context));
+  }
+
+  /** Returns whether a word could be a part of a time, such as 9:30pm, CEST or PM. */
+  private static boolean mayBePartOfTime(String word) {
+    return word.matches("[+-]?\\d.*|[A-Z]{1,5}([+-].*)?|[ap]m|utc") || UnquotedTimes.isZone(word);
+  }
+}

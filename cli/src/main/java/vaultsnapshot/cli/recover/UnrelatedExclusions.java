@@ -1,0 +1,53 @@
+package vaultsnapshot.cli.recover;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import vaultsnapshot.cli.approval.Interaction;
+import vaultsnapshot.cli.plan.suggest.RecoverArguments;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.recover.MovedExclusions;
+import vaultsnapshot.recovery.recover.PlannedRecover;
+import vaultsnapshot.recovery.recover.RecoveryPlan;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+
+/**
+ * The {@code --exclude} paths that lie under none of the requested paths. Each is a mistake, unless
+ * a snapshot shows that its mount has moved: {@code recover old/ --exclude new/db} is valid after
+ * {@code vault secrets move old new}.
+ */
+final class UnrelatedExclusions {
+  private final Set<String> unexplainedPaths;
+
+  private UnrelatedExclusions(Collection<String> paths) {
+    this.unexplainedPaths = new HashSet<>(paths);
+  }
+
+  /** Fails if the cluster alone shows a mistake. A saved plan's exclusions were already checked. */
+  static UnrelatedExclusions checkAgainstCluster(RecoveryRequest request, Interaction interaction)
+      throws IOException, InterruptedException {
+    if (interaction.appliesSavedPlan()) {
+      return new UnrelatedExclusions(List.of());
+    }
+    if (MovedExclusions.hasInvalidExclusion(request)) {
+      throw RecoverArguments.exclusionOutsidePathsError();
+    }
+    return new UnrelatedExclusions(MovedExclusions.exclusionsOutsideSelection(request));
+  }
+
+  /**
+   * Fails if a plan has requested items, but neither it nor an earlier one explains an exclusion.
+   */
+  void requireExplainedBy(PlannedRecover plan) throws InvalidInputException {
+    // Planning replaces an exclusion in a moved mount with its path in the snapshot.
+    unexplainedPaths.retainAll(plan.request().selection().exclusions());
+    RecoveryPlan details = plan.recoveryPlan();
+    // The move may be older than a snapshot that lacks the paths, so a search can still explain it.
+    boolean lacksAllPaths = details.absentPaths().containsAll(details.selectedPaths());
+    if (!unexplainedPaths.isEmpty() && !lacksAllPaths) {
+      throw RecoverArguments.exclusionOutsidePathsError();
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package vaultsnapshot.cli.restore;
+
+import static vaultsnapshot.cli.terminal.LabeledRows.row;
+
+import java.util.List;
+import vaultsnapshot.cli.selection.DamageWarning;
+import vaultsnapshot.recovery.restore.DamagedRecordsInRestore;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
+import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
+import vaultsnapshot.recovery.snapshot.damage.RecordCheck;
+
+/** The messages of {@code restore} about damaged storage records that don't prevent the restore. */
+record DamagedRecordTexts(DamagedRecordsInRestore damage) {
+  String integritySummary() {
+    if (!damage.snapshotDamage().isEmpty()) {
+      return "complete, with damaged records";
+    }
+    if (damage.snapshotRecordCheck().isEmpty()) {
+      return "complete, records not checked";
+    }
+    RecordCheck recordCheck = damage.snapshotRecordCheck().get();
+    return recordCheck.otherKeyringCount() + recordCheck.uncheckedCount() == 0
+        ? "complete and undamaged"
+        : "complete, some records not checked";
+  }
+
+  String planRows() {
+    return row("Damaged", describeSnapshotDamage(), describeClusterDamage()) + revokeRow();
+  }
+
+  /**
+   * Repeats the snapshot's damaged records in the result, because nobody reviews the plan in a
+   * scripted run.
+   */
+  String resultRows() {
+    return row("Damaged", describeSnapshotDamage()) + revokeRow();
+  }
+
+  private String describeSnapshotDamage() {
+    if (damage.snapshotDamage().isEmpty()) {
+      return "";
+    }
+    return "These records of the snapshot can't be decrypted, so their items won't work (%s):\n%s%s"
+        .formatted(
+            KnownDamage.MANUAL_PAGE,
+            DamagedRecord.formatList(damage.snapshotDamage().records()),
+            damage.droppedLeases().leases().isEmpty()
+                ? ""
+                : "\nThe leases are left out. An expiring token that loses its lease is left out too, with its child tokens.");
+  }
+
+  private String describeClusterDamage() {
+    if (damage.clusterDamage().isEmpty()) {
+      return "";
+    }
+    return DamageWarning.messageForCluster(damage.clusterDamage().records())
+        + "\nA backup of the current data has the same damage, so "
+        + (damage.clusterDamage().recordsThatMayBlockUnseal().isEmpty()
+            ? "a rollback won't bring these items back."
+            : "a rollback may be refused, or leave the cluster sealed.");
+  }
+
+  private String revokeRow() {
+    List<DamagedRecord> leases = damage.droppedLeases().dynamicSecretLeases();
+    return leases.isEmpty()
+        ? ""
+        : row(
+            "Revoke",
+            "Vault will never revoke the credentials of these leases. Revoke them by hand in their databases or cloud accounts:",
+            DamagedRecord.formatList(leases));
+  }
+}

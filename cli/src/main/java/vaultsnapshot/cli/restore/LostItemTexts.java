@@ -1,0 +1,72 @@
+package vaultsnapshot.cli.restore;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import vaultsnapshot.cli.plan.text.ShortPathList;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.inspect.diff.Change;
+import vaultsnapshot.recovery.restore.consequences.Consequences;
+import vaultsnapshot.recovery.restore.consequences.ItemChanges;
+
+/** Describes the changes since a snapshot, which a restore reverts. */
+record LostItemTexts(ItemChanges items, List<Consequences.AccessRow> accessChanges) {
+
+  /** Returns the counts, followed by the {@link #summary}. */
+  String planText() {
+    long changeCount = items.addedCount() + items.changedCount() + items.deletedCount();
+    if (changeCount == 0) {
+      return "No items have changed since the snapshot.\n" + summary();
+    }
+
+    String counts =
+        "Changes to %s since the snapshot: %d added, %d changed, %d deleted. To review them, run 'vault-snapshot diff' with this snapshot.\n"
+            .formatted(
+                Amounts.count(changeCount, "item"),
+                items.addedCount(),
+                items.changedCount(),
+                items.deletedCount());
+    if (items.countInsideMounts() > 0) {
+      counts +=
+          "This total includes %s inside added or deleted mounts, so 'diff' will show a lower total.\n"
+              .formatted(Amounts.count(items.countInsideMounts(), "item"));
+    }
+    return counts + summary();
+  }
+
+  /** Returns the first paths that lose data, and the namespaces in which more may be lost. */
+  String summary() {
+    String paths = ShortPathList.line("Later writes to these paths", paths());
+    if (items.uncomparedNamespaces().isEmpty()) {
+      return paths;
+    }
+
+    String namespaceWarning =
+        "The CLI couldn't read these namespaces. Any changes in them will also be lost: "
+            + Printable.escapeLine(String.join(", ", items.uncomparedNamespaces()));
+    return (paths + "\n" + namespaceWarning).strip();
+  }
+
+  /** The largest mounts come first. Access changes come last, because they have their own row. */
+  private List<String> paths() {
+    Set<String> accessPaths =
+        accessChanges.stream().map(row -> row.path().text()).collect(Collectors.toSet());
+    Comparator<Change> order =
+        Comparator.comparingLong(LostItemTexts::itemCountOf)
+            .reversed()
+            .thenComparing(change -> accessPaths.contains(change.path()));
+    return items.addedOrChangedItems().stream().sorted(order).map(LostItemTexts::describe).toList();
+  }
+
+  private static String describe(Change change) {
+    String path = Printable.shellWord(change.path());
+    long itemCount = itemCountOf(change);
+    return itemCount == 0 ? path : path + " with " + Amounts.count(itemCount, "item");
+  }
+
+  private static long itemCountOf(Change change) {
+    return change.entries().orElse(0L);
+  }
+}

@@ -1,0 +1,61 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.core.errors.InputProblems;
+import vaultsnapshot.core.event.Labels;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.listing.EarlyDeletionSearch;
+
+/** Warns if a label or a time would have selected a newer snapshot, had that not been deleted. */
+public final class DeletedSnapshotWarning {
+  private DeletedSnapshotWarning() {}
+
+  /** Never fails, because the selected snapshot may be all that the user has left. */
+  public static void warnIfNewerWasDeleted(
+      CommandContext context, String argument, SelectedSnapshot selected)
+      throws InterruptedException {
+    if (!(selected instanceof SnapshotInBucket inBucket) || inBucket.name().isEmpty()) {
+      return;
+    }
+    SnapshotName selectedName = inBucket.name().get();
+    Predicate<SnapshotName> matchesArgument = matcherFor(argument);
+    if (!matchesArgument.test(selectedName)) {
+      // The argument names exactly this snapshot.
+      return;
+    }
+    Predicate<SnapshotName> isNewerMatch =
+        matchesArgument.and(name -> name.scheduledAt().isAfter(selectedName.scheduledAt()));
+    try {
+      // A recovery host's credentials often can't list versions.
+      Task.runOrEmptyOnPermanentFailure(() ->
+              new EarlyDeletionSearch(inBucket.connection().catalog()).findAbsent(isNewerMatch))
+          .filter(keys -> !keys.isEmpty())
+          .ifPresent(keys -> context.warn(warningMessage(selectedName, keys)));
+    } catch (IOException failure) {
+      context.inform(
+          "Couldn't look for newer, deleted snapshots: " + Failures.messageAsSentence(failure));
+    }
+  }
+
+  private static Predicate<SnapshotName> matcherFor(String argument) {
+    Optional<Instant> cutoff = SnapshotSelector.parseCutoff(argument);
+    return cutoff.isPresent()
+        ? name -> !name.isPreRestoreBackup() && !name.scheduledAt().isAfter(cutoff.get())
+        : name -> name.isManual() && name.label().equals(Labels.normalize(argument));
+  }
+
+  private static String warningMessage(SnapshotName selectedName, List<String> keysOldestFirst) {
+    return "Warning: Using %s, but a newer match was deleted before its retention period expired: %s. To restore the newer data instead, first follow %s"
+        .formatted(
+            selectedName.key(),
+            InputProblems.joinFirstTen(keysOldestFirst.reversed(), ", "),
+            SnapshotInBucket.UNDELETE_MANUAL_SECTION);
+  }
+}

@@ -1,0 +1,205 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import software.amazon.awssdk.services.s3.model.S3Object;
+import vaultsnapshot.cli.advice.CommandRenderer;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.context.HistoryOption;
+import vaultsnapshot.core.catalog.SnapshotName;
+import vaultsnapshot.core.s3.BucketException;
+import vaultsnapshot.core.text.Amounts;
+import vaultsnapshot.recovery.history.BucketOverview;
+import vaultsnapshot.recovery.history.HistoryAddress;
+import vaultsnapshot.stack.AwsAccount;
+
+/**
+ * Tells the user about other tools' snapshots in the bucket, which only {@code --history} reads.
+ * Otherwise, "not found" would suggest that there are none. It goes by the listing alone, and says
+ * nothing if that fails.
+ */
+public final class ForeignSnapshotHints {
+  private static final int MAX_SUGGESTED_HISTORIES = 5;
+
+  /**
+   * The options that a suggested command drops: it must ask before it writes from other snapshots,
+   * and can't name a stack.
+   */
+  private static final Set<String> DROPPED_FLAGS = Set.of("-y", "--yes");
+
+  private static final Set<String> DROPPED_OPTIONS =
+      Set.of("--confirm", "--cluster", "--profile", "--region");
+
+  private ForeignSnapshotHints() {}
+
+  /** Prints the hint after a command has found nothing in the cluster's snapshots. */
+  public static void printHintIfAny(CommandContext context) throws InterruptedException {
+    findHint(context).ifPresent(context::informOnce);
+  }
+
+  /** Returns the hint for a command that has found nothing in the cluster's snapshots. */
+  public static Optional<String> findHint(CommandContext context) throws InterruptedException {
+    if (context.historyOption().address().isPresent()) {
+      return Optional.empty();
+    }
+    try (CatalogConnection connection = CatalogConnection.open(context)) {
+      return describeUnderClusterPrefix(context, connection);
+    } catch (IOException ignored) {
+      return Optional.empty();
+    }
+  }
+
+  /** Describes the other tools' snapshots under the cluster's own prefix. */
+  static Optional<String> describeUnderClusterPrefix(
+      CommandContext context, CatalogConnection connection) throws InterruptedException {
+    List<String> keys = listOtherToolsSnapshots(connection).stream().map(S3Object::key).toList();
+    return keys.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "%s also has %s from another tool, which this command didn't read. To include %s, run:%s"
+                .formatted(
+                    clusterPrefixUri(connection),
+                    Amounts.count(keys.size(), "snapshot"),
+                    keys.size() == 1 ? "it" : "them",
+                    suggestedCommandLines(context, connection, keys)));
+  }
+
+  /** Describes the folders outside the cluster's prefix that have other tools' snapshots. */
+  static Optional<String> describeOutsideClusterPrefix(
+      CommandContext context, CatalogConnection connection, BucketOverview overview) {
+    String clusterPrefix = connection.settings().keyPrefix();
+    List<String> keys =
+        overview.otherToolsSnapshotKeys().stream()
+            .filter(key -> clusterPrefix.isEmpty() || !key.startsWith(clusterPrefix))
+            .toList();
+    return keys.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "The bucket contains snapshots from other tools. To use those of one prefix, run:"
+                + suggestedCommandLines(context, connection, keys));
+  }
+
+  /**
+   * Warns if another tool stored snapshots between the selected snapshot and the requested time.
+   */
+  static void warnIfCloserSnapshotExists(
+      CommandContext context,
+      CatalogConnection connection,
+      SnapshotName selectedName,
+      Instant cutoff)
+      throws InterruptedException {
+    List<String> closerKeys =
+        listOtherToolsSnapshots(connection).stream()
+            .filter(object ->
+                object.lastModified().isAfter(selectedName.scheduledAt())
+                    && !object.lastModified().isAfter(cutoff))
+            .map(S3Object::key)
+            .toList();
+    if (!closerKeys.isEmpty()) {
+      context.warnOnce(
+          "Warning: Using %s, but another tool stored %s in %s after it. To choose among all of them, run:%s"
+              .formatted(
+                  selectedName.key(),
+                  Amounts.count(closerKeys.size(), "snapshot"),
+                  clusterPrefixUri(connection),
+                  suggestedCommandLines(context, connection, closerKeys)));
+    }
+  }
+
+  private static String clusterPrefixUri(CatalogConnection connection) {
+    return connection.settings().s3Url(connection.settings().keyPrefix());
+  }
+
+  private static List<S3Object> listOtherToolsSnapshots(CatalogConnection connection)
+      throws InterruptedException {
+    if (connection.settings().cluster().isEmpty()) {
+      return List.of();
+    }
+    try {
+      return connection.catalog().bucket().list().stream()
+          .filter(object -> BucketOverview.isOtherToolsSnapshot(object.key()))
+          .toList();
+    } catch (BucketException ignored) {
+      return List.of();
+    }
+  }
+
+  /**
+   * Returns a command for each folder that holds these keys. Folders with the cluster's name come
+   * first.
+   */
+  private static String suggestedCommandLines(
+      CommandContext context, CatalogConnection connection, List<String> keys) {
+    String cluster = connection.settings().cluster();
+    List<HistoryAddress> historyAddresses =
+        keys.stream()
+            .map(key -> HistoryAddress.ofHistoryContaining(connection.settings().s3Url(key)))
+            .distinct()
+            .sorted(
+                Comparator.comparing((HistoryAddress historyAddress) ->
+                        !("/" + historyAddress.s3Prefix()).contains("/" + cluster + "/"))
+                    .thenComparing(historyAddress -> !historyAddress.s3Prefix().contains(cluster))
+                    .thenComparing(HistoryAddress::folder))
+            .toList();
+    CommandRenderer renderer = CommandRenderer.withoutInheritedSettings(context.namespace());
+    return historyAddresses.stream()
+            .limit(MAX_SUGGESTED_HISTORIES)
+            .map(historyAddress -> renderer.line(argumentsWithHistory(context, historyAddress)))
+            .collect(Collectors.joining())
+        + (historyAddresses.size() > MAX_SUGGESTED_HISTORIES
+            ? "\nThere are more such prefixes."
+            : "");
+  }
+
+  /**
+   * Returns the running command's arguments with the option, or those of {@code list} if the
+   * command doesn't have it.
+   */
+  private static List<String> argumentsWithHistory(
+      CommandContext context, HistoryAddress historyAddress) {
+    List<String> typedArguments = context.historyOption().commandArguments();
+    int endOfOptions =
+        typedArguments.contains("--") ? typedArguments.indexOf("--") : typedArguments.size();
+    List<String> words = new ArrayList<>();
+    for (int i = 0; i < endOfOptions; i++) {
+      String name = typedArguments.get(i).replaceFirst("=.*", "");
+      if (DROPPED_OPTIONS.contains(name)) {
+        i += name.equals(typedArguments.get(i)) ? 1 : 0;
+      } else if (!DROPPED_FLAGS.contains(name)) {
+        words.add(typedArguments.get(i));
+      }
+    }
+    boolean acceptsHistory =
+        !words.isEmpty()
+            && CommandRenderer.inheritedBy(words.getFirst())
+                .contains(CommandRenderer.InheritedSetting.HISTORY);
+    if (!acceptsHistory) {
+      words = new ArrayList<>(List.of("list"));
+    }
+    words.addAll(List.of(HistoryOption.OPTION, historyAddress.toOptionValue()));
+
+    // With the option, no stack is searched, so pass on the profile and Region that led to this
+    // bucket.
+    Optional<AwsAccount> stackAccount = context.clusterChoice().accountOf(historyAddress.bucket());
+    Optional<String> profile =
+        context.aws().profileOption().or(() -> stackAccount.flatMap(AwsAccount::profile));
+    Optional<String> region =
+        context.aws().regionOption().or(() -> stackAccount.map(AwsAccount::region));
+    if (profile.isPresent()) {
+      words.addAll(List.of("--profile", profile.get()));
+    }
+    if (region.isPresent()) {
+      words.addAll(List.of("--region", region.get()));
+    }
+    if (acceptsHistory) {
+      words.addAll(typedArguments.subList(endOfOptions, typedArguments.size()));
+    }
+    return words;
+  }
+}

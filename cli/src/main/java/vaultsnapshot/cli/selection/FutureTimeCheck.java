@@ -1,0 +1,72 @@
+package vaultsnapshot.cli.selection;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.core.errors.InvalidInputException;
+
+/**
+ * Detects a time argument in the future. Times are UTC, so this happens when users east of UTC type
+ * their local time.
+ */
+public final class FutureTimeCheck {
+  /**
+   * How far in the future a time may be and still be accepted, because clocks differ and people
+   * round up.
+   */
+  private static final Duration TOLERANCE = Duration.ofMinutes(5);
+
+  private static final ZoneOffset EASTERNMOST_OFFSET = ZoneOffset.ofHours(14);
+
+  private FutureTimeCheck() {}
+
+  /**
+   * Fails if the start time of a comparison is in the future, because nothing can have changed
+   * since then.
+   *
+   * @param subject the start of the error message, such as the argument's name
+   */
+  public static void requireNotFuture(CommandContext context, String subject, String argument)
+      throws InvalidInputException {
+    if (isFuture(context, argument)) {
+      throw new InvalidInputException(subject, futureTimeMessage(context, argument));
+    }
+  }
+
+  /**
+   * Rejects a future time if the command runs on a terminal. In a script, only prints a warning,
+   * and the command then uses the newest snapshot.
+   */
+  static void rejectOrWarnIfFuture(CommandContext context, String argument)
+      throws InvalidInputException {
+    if (context.isInteractive()) {
+      requireNotFuture(context, "Invalid arguments", argument);
+    } else if (isFuture(context, argument)) {
+      context.warn(
+          "Warning: %s. Using the newest snapshot."
+              .formatted(futureTimeMessage(context, argument)));
+    }
+  }
+
+  private static boolean isFuture(CommandContext context, String argument) {
+    Instant now = context.clock().instant();
+    if (TimeConverter.parseDateTime(argument).isPresent()) {
+      return TimeConverter.parseDateTime(argument).get().isAfter(now.plus(TOLERANCE));
+    }
+    return TimeConverter.parseUpperBound(argument).isPresent()
+        && LocalDate.parse(argument).isAfter(LocalDate.ofInstant(now, EASTERNMOST_OFFSET));
+  }
+
+  private static String futureTimeMessage(CommandContext context, String argument) {
+    Instant now = context.clock().instant().truncatedTo(ChronoUnit.MINUTES);
+    ZoneOffset localOffset = context.zone().getRules().getOffset(now);
+    return "%s is in the future. It is %s now, and times are UTC. For a local time, add its offset, as in %s"
+        .formatted(
+            argument,
+            now.atOffset(ZoneOffset.UTC),
+            now.atOffset(localOffset.equals(ZoneOffset.UTC) ? ZoneOffset.ofHours(9) : localOffset));
+  }
+}

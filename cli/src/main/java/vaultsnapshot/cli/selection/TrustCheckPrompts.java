@@ -1,0 +1,109 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.PlanNotice;
+import vaultsnapshot.recovery.plan.SnapshotWarning;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
+import vaultsnapshot.recovery.trust.CheckResult;
+import vaultsnapshot.recovery.trust.SnapshotGate;
+import vaultsnapshot.recovery.trust.SnapshotPurpose;
+import vaultsnapshot.recovery.trust.TrustCheckDialog;
+
+/**
+ * Prints the warnings, questions and refusals that follow from a snapshot's checks.
+ *
+ * @param mayAsk false in a dry run, which warns instead
+ */
+public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose, boolean mayAsk)
+    implements TrustCheckDialog {
+  /**
+   * Returns the gate through which the command opens its snapshots. The caller closes it.
+   *
+   * @param spareKeyFile the spare key file to use instead of the spare keys in the S3 bucket
+   */
+  public SnapshotGate createGate(Optional<Path> spareKeyFile) throws InvalidInputException {
+    return new SnapshotGate(
+        purpose,
+        this,
+        new SnapshotUnsealer(
+            new KeyDialog(context),
+            SpareKeySearch.of(context, spareKeyFile),
+            context.sealAccess()));
+  }
+
+  @Override
+  public void warn(Note warning) {
+    switch (warning.code()) {
+      // The plan prints the first two, and the prompt for the recovery keys has said the third.
+      case SnapshotWarning.OTHER_CLUSTER,
+          PlanNotice.UNPROVEN_CLUSTER_ID,
+          SnapshotWarning.SPARE_KEY_USED -> {}
+      // Selecting a snapshot by its time may have found these already.
+      case SnapshotWarning.RAFT_INDEX_DROPS,
+          SnapshotWarning.SEVERAL_CLUSTERS,
+          SnapshotWarning.OTHER_NODES ->
+          context.warnOnce(TrustCheckTexts.warningText(warning));
+      case SnapshotWarning.SEAL_KEY_UNCONFIRMED -> context.inform(recordAndFormat(warning));
+      default -> context.warn(recordAndFormat(warning));
+    }
+  }
+
+  private String recordAndFormat(Note warning) {
+    String text = TrustCheckTexts.warningText(warning);
+    context.outputState().recordWarning(text);
+    return text;
+  }
+
+  @Override
+  public void requireConfirmation(String location, Note warning)
+      throws IOException, InterruptedException {
+    // No plan has named the snapshot yet.
+    String question = "Snapshot: %s\nUse this snapshot?".formatted(Printable.escapeLine(location));
+    if (!mayAsk) {
+      warn(warning);
+    } else if (purpose == SnapshotPurpose.RESTORE) {
+      warn(warning);
+      confirmOtherSealKey(location, question);
+    } else if (!context.askYesOrNo(recordAndFormat(warning) + "\n" + question)) {
+      throw new ExplainedException("The snapshot wasn't used. Choose another one with --snapshot.");
+    }
+  }
+
+  private void confirmOtherSealKey(String location, String question)
+      throws IOException, InterruptedException {
+    if (!context.isInteractive()) {
+      throw new ExplainedException(
+          "The snapshot wasn't used, because no option can accept another seal key. The cluster was not changed. Run the command on a terminal, where a person can answer. Or, if you trust the key, "
+              + (CatalogConnection.isS3Uri(location)
+                  ? "download the snapshot and pass the file:\n  aws s3 cp %s .%s"
+                      .formatted(Printable.shellWord(location), context.aws().optionsToSuggest())
+                  : "pass the file without --history:\n  " + Printable.shellWord(location)));
+    }
+    if (!context.askYesOrNo(question)) {
+      throw new ExplainedException(
+          "The snapshot wasn't used, and the cluster was not changed. To find another snapshot, run 'vault-snapshot list%s'."
+              .formatted(context.historyOption().optionToSuggest()));
+    }
+  }
+
+  @Override
+  public ExplainedException refusalError(String location, CheckResult result) {
+    return new ExplainedException(TrustCheckTexts.refusalMessage(location, result));
+  }
+
+  @Override
+  public void onSealKeyConfirmed(Seal seal) {
+    // Without a plan, there are no details that could name the key.
+    if (purpose != SnapshotPurpose.READ) {
+      context.outputState().markKeyChecked(seal.keyId());
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package vaultsnapshot.recovery.cluster;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.vault.DataApi;
+
+/**
+ * An unsealed OpenBao namespace that has its own unseal keys. After a restore, the namespaces below
+ * it don't respond until it is sealed and unsealed again.
+ *
+ * @param path the namespace's path, with a trailing slash
+ * @param descendantPaths the paths of all namespaces below it
+ */
+public record NamespaceWithSeal(String path, List<String> descendantPaths) {
+  /**
+   * Returns the unsealed namespaces that have their own unseal keys and child namespaces, as far as
+   * the token may see them.
+   */
+  public static List<NamespaceWithSeal> listAll(VaultSession cluster, TargetCluster target)
+      throws IOException, InterruptedException {
+    if (!target.isOpenBao()) {
+      return List.of();
+    }
+    List<String> allPaths =
+        Task.runOrEmptyOnPermanentFailure(() -> DataApi.of(cluster, "").listNamespaces())
+            .orElse(List.of());
+    List<NamespaceWithSeal> selfSealedNamespaces = new ArrayList<>();
+    for (String path : allPaths.stream().sorted().toList()) {
+      NamespaceWithSeal namespace =
+          new NamespaceWithSeal(
+              path,
+              allPaths.stream()
+                  .filter(other -> other.startsWith(path) && !other.equals(path))
+                  .sorted()
+                  .toList());
+      if (!namespace.descendantPaths.isEmpty() && namespace.probeIsUnsealedWithSeal(cluster)) {
+        selfSealedNamespaces.add(namespace);
+      }
+    }
+    return List.copyOf(selfSealedNamespaces);
+  }
+
+  /** Returns the path of the parent namespace, without a trailing slash. */
+  public String parentPath() {
+    return path.replaceFirst("/?[^/]+/$", "");
+  }
+
+  /** Returns the last segment of the namespace's path. */
+  public String name() {
+    return path.substring(parentPath().length()).replace("/", "");
+  }
+
+  /**
+   * Returns whether this namespace has its own seal, and is unsealed. OpenBao rejects {@code
+   * seal-status} for a namespace without its own seal, so an error counts as false.
+   */
+  private boolean probeIsUnsealedWithSeal(VaultSession cluster) throws InterruptedException {
+    try {
+      return DataApi.of(cluster, parentPath())
+          .read("sys/namespaces/" + name() + "/seal-status")
+          .flatMap(status -> Json.flag(status, "sealed"))
+          .equals(Optional.of(false));
+    } catch (VaultException noSeparateSeal) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package vaultsnapshot.recovery.compare;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.items.ItemPart;
+import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+
+/**
+ * Finds the items that an item refers to by name and doesn't work without, such as the connection
+ * of a database role. A pause writes storage records directly, and so bypasses Vault's own checks
+ * that they exist. A dependency's ID consists of its mount and its name.
+ */
+public final class ItemDependencies {
+  private static final String KMS_CONFIGS_PREFIX = "sys/external-keys/configs/";
+
+  /**
+   * Matches the storage keys, relative to their mount, of the items that other items can depend on.
+   */
+  private static final Pattern DEPENDENCY_STORAGE_KEY =
+      Pattern.compile(
+          "(oidc_tokens/named_keys|oidc_provider/(assignment|scope)|config|external-keys)/.+");
+
+  private ItemDependencies() {}
+
+  /**
+   * Returns the ID under which the item appears as a dependency of other items, or empty if nothing
+   * can depend on its kind of item.
+   */
+  static Optional<String> idOf(ItemPart item, NamespacedMount mount) {
+    boolean canBeDependency =
+        mount.entry().typeWithoutNsPrefix().matches("identity|database|system")
+            && DEPENDENCY_STORAGE_KEY.matcher(item.parsedKey().relativeKey()).matches();
+    return canBeDependency
+        ? Optional.of(dependencyId(mount, item.parsedKey().itemName()))
+        : Optional.empty();
+  }
+
+  /**
+   * Returns the dependency ID of the item with this name in the mount. A built-in mount is
+   * identified by its path, and any other mount by its UUID, because it can be moved.
+   */
+  private static String dependencyId(NamespacedMount mount, String name) {
+    return (mount.entry().isDefaultMount() ? mount.pathText() : mount.uuid() + "/") + name;
+  }
+
+  /** Returns the dependency IDs of the items that the given item doesn't work without. */
+  public static Set<String> idsNeededBy(ItemPart item, NamespacedMount mount) {
+    JsonObject fields = item.fields();
+    if (item.type().holdsKeyMaterial()) {
+      return externalKeyPathsOf(mount, fields);
+    }
+    List<String> names = new ArrayList<>();
+    switch (mount.entry().typeWithoutNsPrefix()) {
+      case "identity" -> {
+        Json.text(fields, "key").ifPresent(name -> names.add("oidc/key/" + name));
+        Json.texts(fields, "assignments").forEach(name -> names.add("oidc/assignment/" + name));
+        Json.texts(fields, "scopes_supported").forEach(name -> names.add("oidc/scope/" + name));
+      }
+      case "database" ->
+          Json.text(fields, "db_name").ifPresent(name -> names.add("config/" + name));
+      case "system" -> {
+        if (item.parsedKey().relativeKey().startsWith("external-keys/keys/")) {
+          names.add(item.parsedKey().itemName().replaceFirst("/keys/[^/]+$", ""));
+        }
+      }
+      default -> {}
+    }
+    return names.stream().map(name -> dependencyId(mount, name)).collect(Collectors.toSet());
+  }
+
+  /**
+   * Returns the Vault paths of the OpenBao external keys that a PKI key, or the versions of a
+   * transit key, depend on. Their field {@code external_key_ref} has the form CONFIG:KEY.
+   */
+  public static Set<String> externalKeyPathsOf(NamespacedMount mount, JsonObject key) {
+    JsonObject versions = Json.objectOrEmpty(key, "keys");
+    return Stream.concat(
+            Stream.of(key),
+            versions.keySet().stream().map(number -> Json.objectOrEmpty(versions, number)))
+        .map(keyOrVersion -> Json.text(keyOrVersion, "external_key_ref").orElse("").strip())
+        .filter(reference -> !reference.isEmpty())
+        .map(reference ->
+            mount.namespacePrefix() + KMS_CONFIGS_PREFIX + reference.replace(":", "/keys/"))
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Returns the Vault paths of the external keys that OpenBao deletes together with an item. This
+   * is empty unless the item is an external KMS config.
+   */
+  public static Set<String> externalKeysDeletedWith(ParsedStorageKey item, OpenSnapshot snapshot)
+      throws IOException {
+    Set<String> externalKeyPaths = new HashSet<>();
+    if (item.storageKey().matches("(namespaces/[^/]+/)?" + KMS_CONFIGS_PREFIX + ".+")) {
+      String prefix = item.storageKey().replaceFirst("/configs/", "/keys/") + "/";
+      snapshot.scan(
+          List.of(prefix),
+          (key, _) ->
+              externalKeyPaths.add(item.path() + "/keys/" + key.substring(prefix.length())));
+    }
+    return externalKeyPaths;
+  }
+}

@@ -1,0 +1,248 @@
+package vaultsnapshot.recovery.foreign;
+
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import vaultsnapshot.core.archive.OuterGzip;
+
+/**
+ * The file formats that users mistake for a snapshot, identified by their first bytes. The first
+ * matching constant wins. In the patterns, each character is one byte.
+ */
+enum FileFormat {
+  TERMINAL_MANGLED(
+      "(?=" + FileFormat.TEXT_CHAR_REGEX + "*+\\x1f\\x8b\\x08)(?=.*\\r\\n)(?!.*(?<!\\r)\\n)",
+      "terminal output with altered line endings, such as from 'ssh -t' or 'kubectl exec" + " -t'",
+      Kind.PACKED),
+  CONSUL(
+      "meta\\.json\\x00.*state\\.bin\\x00.{502}\\x81\\xa9LastIndex",
+      "a Consul snapshot",
+      Kind.UNUSABLE,
+      "If Consul was Vault's storage, restore it with 'consul snapshot restore'."),
+  SNAPSHOT(
+      "meta\\.json\\x00(?>.*?(?=state\\.bin\\x00|SHA256SUMS|\\z))(?!SHA)",
+      "a complete snapshot",
+      Kind.SNAPSHOT),
+  GZIP("\\x1f\\x8b", "a gzip file", Kind.PACKED),
+  ENCRYPTED_ZIP(
+      "PK\\x03\\x04..[\\x01\\x03\\x09\\x0b]",
+      "a password-protected zip archive",
+      Kind.ENCRYPTED,
+      "Unpack it."),
+  ZIP("PK\\x03\\x04", "a zip archive", Kind.PACKED),
+  TAR(".{257}ustar", "a tar archive", Kind.PACKED),
+  XZ("\\xfd7zXZ", "an xz file", Kind.PACKED, "", "xz -d"),
+  ZSTD("\\(\\xb5/\\xfd", "a zstd file", Kind.PACKED, "", "zstd -d"),
+  BZIP2("BZh[1-9]", "a bzip2 file", Kind.PACKED, "", "bzip2 -d"),
+  LZ4("\\x04\"M\\x18", "an lz4 file", Kind.PACKED, "", "lz4 -dc"),
+  SEVEN_ZIP("7z\\xbc\\xaf", "a 7-Zip archive", Kind.PACKED, "Unpack it."),
+  GIT_LFS(
+      "version https://git-lfs\\.github\\.com/",
+      "a pointer to a file in Git LFS",
+      Kind.PACKED,
+      "To get that file, run 'git lfs pull' in its repository."),
+  STATE_BIN(
+      "[\\x80-\\xff]{0,3}[\\x01-\\x7f]\\n[\\x01-\\x7f](audit|auth|core)/",
+      "state.bin, which is only a part of a snapshot",
+      Kind.UNUSABLE,
+      FileFormat.WHOLE_SNAPSHOT_ADVICE),
+  BOLT(
+      ".{16}\\xed\\xda\\x0c\\xed",
+      "a BoltDB database, such as a node's vault.db or raft.db",
+      Kind.UNUSABLE,
+      "Vault can't restore it. If you have the node's whole data directory, follow"
+          + " docs/outage/quorum-lost.md."),
+  // Without --pinentry-mode loopback, gpg can't ask for a passphrase while it reads from standard
+  // input.
+  GPG(
+      "-----BEGIN PGP MESSAGE|(\\x84.|\\x85..|\\xc1..?)[\\x03\\x06]|[\\x8c\\xc3].[\\x04-\\x06]",
+      "data encrypted with gpg",
+      Kind.ENCRYPTED,
+      "",
+      "gpg --pinentry-mode loopback --decrypt"),
+  // No command can be suggested, because the file records neither the cipher nor the key derivation
+  // function.
+  OPENSSL(
+      "Salted__",
+      "data encrypted with 'openssl enc'",
+      Kind.ENCRYPTED,
+      "To decrypt it, run 'openssl enc -d' with the same cipher and options that encrypted it, such as -a, -pbkdf2, -iter and -md."),
+  CMS(
+      "-----BEGIN (CMS|PKCS7)|MIME-Version:.*pkcs7-mime|0.{1,5}\\x06\\x09\\*\\x86H\\x86\\xf7\\r\\x01\\x07\\x03",
+      "data encrypted with 'openssl smime' or 'openssl cms'",
+      Kind.ENCRYPTED,
+      "Decrypt it with that command's -decrypt option and your private key."),
+  AGE(
+      "age-encryption\\.org/|-----BEGIN AGE ENCRYPTED",
+      "data encrypted with age",
+      Kind.ENCRYPTED,
+      "Decrypt it with 'age --decrypt', and your identity file or passphrase."),
+  // A gzip file that was re-encoded as text. Its second byte isn't ASCII, so any re-encoding
+  // changes that byte, and the pattern looks for this.
+  RECODED_AS_TEXT(
+      "(\\xef\\xbb\\xbf)?\\x1f(\\?|[\\xc2-\\xef][\\x80-\\xbf]{1,2})\\x08|(\\xff\\xfe)?\\x1f\\x00..\\x08\\x00",
+      "a gzip file that was saved as text, for example by PowerShell's '>'",
+      Kind.UNUSABLE,
+      "This usually corrupts the file permanently. Copy the original again as a binary"
+          + " file, or use another snapshot."),
+  GZIP_AFTER_TEXT(
+      FileFormat.TEXT_CHAR_REGEX + "++(?=\\x1f\\x8b\\x08)",
+      "a file with extra text at the start",
+      Kind.PACKED),
+  // The pattern allows zero bytes, because PowerShell writes UTF-16, which has a zero after each
+  // ASCII character.
+  BASE64(
+      FileFormat.OPTIONAL_BOM
+          + "\\s*[A-Za-z0-9+/][A-Za-z0-9+/\\x00]{47}[A-Za-z0-9+/=\\s\\x00]*+\\z",
+      "base64 text",
+      Kind.PACKED),
+  EMPTY("\\z", "an empty file", Kind.UNRELATED, "The program that wrote it probably failed."),
+  JSON(
+      FileFormat.OPTIONAL_BOM + "\\s*[{\\[][\\s\\x00]*[\"{]",
+      "JSON, such as an error response saved by curl, or an export of secrets",
+      Kind.UNRELATED,
+      FileFormat.OPEN_FILE_ADVICE),
+  HTML(
+      FileFormat.OPTIONAL_BOM + "\\s*<\\x00?[!?A-Za-z]",
+      "HTML or XML, such as a login page or an S3 error response",
+      Kind.UNRELATED,
+      FileFormat.OPEN_FILE_ADVICE),
+  PLAIN_TEXT(
+      FileFormat.TEXT_CHAR_REGEX + "++\\z",
+      "text, such as an error message",
+      Kind.UNRELATED,
+      FileFormat.OPEN_FILE_ADVICE),
+  UNKNOWN(
+      "",
+      "data in an unknown format",
+      Kind.UNRELATED,
+      "If your backup script encrypted or compressed it, decrypt or decompress it first."
+          + " Otherwise, it is damaged or isn't a snapshot.");
+
+  static final int START_BYTES = OuterGzip.FORMAT_PROBE_BYTES;
+
+  static final String WHOLE_SNAPSHOT_ADVICE =
+      "Vault can only restore a whole snapshot: a tar.gz archive of meta.json, state.bin, SHA256SUMS and SHA256SUMS.sealed, in this order.";
+
+  private static final String TEXT_CHAR_REGEX = "[\\s\\e\\x20-\\xff]";
+
+  /** A pattern for an optional UTF-8 or UTF-16 byte order mark. */
+  private static final String OPTIONAL_BOM = "(\\xef\\xbb\\xbf|\\xff\\xfe)?";
+
+  private static final String OPEN_FILE_ADVICE = "Open the file to see what it contains.";
+
+  /**
+   * Matches the decompressed start of a gzip file that wraps another gzip file, or a tar archive
+   * that doesn't begin like a snapshot.
+   */
+  private static final Pattern REPACKED_IN_GZIP =
+      Pattern.compile("\\x1f\\x8b|(?!meta\\.json\\x00).{257}ustar", Pattern.DOTALL);
+
+  /**
+   * The categories of formats, from least to most likely to yield a snapshot. In an archive, the
+   * member with the highest category is reported.
+   */
+  enum Kind {
+    /** The file couldn't be unpacked. */
+    BROKEN,
+    /** The file has nothing to do with a snapshot. */
+    UNRELATED,
+    /** The file is a backup or a part of one, but can't be turned into a snapshot. */
+    UNUSABLE,
+    ENCRYPTED,
+    /** The file was compressed, archived or altered in a reversible way. */
+    PACKED,
+
+    SNAPSHOT
+  }
+
+  private final Pattern signature;
+  final String description;
+  final Kind kind;
+  final String advice;
+
+  /**
+   * The shell command that decodes this format from stdin to stdout. Empty if there is no such
+   * command, or if {@code LayerUnpacker} unpacks the format itself and builds the command.
+   */
+  final String decodeCommand;
+
+  FileFormat(String signature, String description, Kind kind) {
+    this(signature, description, kind, "");
+  }
+
+  FileFormat(String signature, String description, Kind kind, String advice) {
+    this(signature, description, kind, advice, "");
+  }
+
+  FileFormat(String signature, String description, Kind kind, String advice, String decodeCommand) {
+    this.signature = Pattern.compile(signature, Pattern.DOTALL);
+    this.description = description;
+    this.kind = kind;
+    this.advice = advice;
+    this.decodeCommand = decodeCommand;
+  }
+
+  static FileFormat detect(byte[] firstBytes) {
+    byte[] content = OuterGzip.gunzipHead(firstBytes);
+    if (isClearlySnapshot(toLatin1(firstBytes), toLatin1(content))) {
+      return SNAPSHOT;
+    }
+    return Stream.of(values())
+        .filter(format ->
+            format
+                .matcher(format == CONSUL || format == SNAPSHOT ? content : firstBytes)
+                .lookingAt())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /**
+   * A shortcut past {@link #TERMINAL_MANGLED} and {@link #CONSUL}, whose patterns take milliseconds
+   * for each of a history's thousands of snapshots.
+   */
+  private static boolean isClearlySnapshot(String firstBytes, String content) {
+    int lineEnd = firstBytes.indexOf('\n');
+    return lineEnd > 0
+        && firstBytes.charAt(lineEnd - 1) != '\r'
+        && !content.contains("LastIndex")
+        && SNAPSHOT.signature.matcher(content).lookingAt();
+  }
+
+  /**
+   * Returns the format of a file without its second gzip layer, which the CLI removes by itself.
+   */
+  static FileFormat detectInsideDoubleGzip(byte[] firstBytes) {
+    return detect(
+        OuterGzip.isDoubleGzipped(firstBytes) ? OuterGzip.gunzipHead(firstBytes) : firstBytes);
+  }
+
+  /**
+   * Returns whether a file's outermost format is a common way to repackage a snapshot, such as zip.
+   * The CLI has a separate exit code for these formats, whatever is inside, and scripts rely on it.
+   */
+  static boolean isRepacked(byte[] firstBytes) {
+    return switch (detect(firstBytes)) {
+      case TAR, ZIP, XZ, ZSTD, BZIP2, GIT_LFS -> true;
+      // "H4sI" is the start of a gzip file in Base64.
+      case BASE64 -> toLatin1(firstBytes).startsWith("H4sI");
+      case GZIP -> REPACKED_IN_GZIP.matcher(toLatin1(OuterGzip.gunzipHead(firstBytes))).lookingAt();
+      default -> false;
+    };
+  }
+
+  /** Returns the number of bytes at the start of a file that match this format's signature. */
+  int signatureLengthIn(byte[] firstBytes) {
+    Matcher match = matcher(firstBytes);
+    return match.lookingAt() ? match.end() : 0;
+  }
+
+  private Matcher matcher(byte[] firstBytes) {
+    return signature.matcher(toLatin1(firstBytes));
+  }
+
+  private static String toLatin1(byte[] bytes) {
+    return new String(bytes, StandardCharsets.ISO_8859_1);
+  }
+}

@@ -1,0 +1,79 @@
+package vaultsnapshot.recovery.foreign;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import vaultsnapshot.core.text.Printable;
+import vaultsnapshot.recovery.foreign.FileFormat.Kind;
+
+/**
+ * The detected format of a file or an archive member, and how to extract its content.
+ *
+ * @param layerDescriptions a description of each nested format, such as "a gzip file", the
+ *     outermost first
+ * @param kind the category of the innermost format
+ * @param pipeline the commands of a shell pipeline that extracts the content; empty if there is no
+ *     such pipeline
+ * @param advice what the user should do if there is no pipeline
+ */
+record FormatDiagnosis(
+    List<String> layerDescriptions, Kind kind, Optional<List<String>> pipeline, String advice) {
+  static final FormatDiagnosis SNAPSHOT =
+      new FormatDiagnosis(
+          List.of(FileFormat.SNAPSHOT.description), Kind.SNAPSHOT, Optional.of(List.of()), "");
+
+  /**
+   * Returns the diagnosis for a format that is recognized, but not unpacked to inspect its content.
+   */
+  static FormatDiagnosis of(FileFormat format) {
+    return new FormatDiagnosis(
+        List.of(format.description),
+        format.kind,
+        format.decodeCommand.isEmpty()
+            ? Optional.empty()
+            : Optional.of(List.of(format.decodeCommand)),
+        format.advice);
+  }
+
+  static FormatDiagnosis withoutCommand(String description, Kind kind, String advice) {
+    return new FormatDiagnosis(List.of(description), kind, Optional.empty(), advice);
+  }
+
+  /** Adds an outer layer, such as a compression, to the diagnosis. */
+  FormatDiagnosis withOuterLayer(FileFormat layer) {
+    return new FormatDiagnosis(
+        join(List.of(layer.description), layerDescriptions), kind, pipeline, advice);
+  }
+
+  /** Returns this diagnosis with shell commands added to the start of its extraction pipeline. */
+  FormatDiagnosis withLeadingCommands(String... leadingCommands) {
+    return new FormatDiagnosis(
+        layerDescriptions,
+        kind,
+        pipeline.map(laterCommands -> join(List.of(leadingCommands), laterCommands)),
+        advice);
+  }
+
+  /**
+   * Replaces the pipeline with advice to unpack manually, for archives in which tar or unzip might
+   * not extract the right content.
+   */
+  FormatDiagnosis withManualUnpacking() {
+    return pipeline.isEmpty()
+        ? this
+        : new FormatDiagnosis(layerDescriptions, kind, Optional.empty(), "Unpack the archive.");
+  }
+
+  /** Adds the name that the diagnosed file has inside an archive. */
+  FormatDiagnosis withDetail(String detail) {
+    List<String> newDescriptions = new ArrayList<>(layerDescriptions);
+    newDescriptions.set(
+        0, "%s (%s)".formatted(layerDescriptions.getFirst(), Printable.escapeLine(detail)));
+    return new FormatDiagnosis(newDescriptions, kind, pipeline, advice);
+  }
+
+  private static List<String> join(List<String> first, List<String> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
+  }
+}

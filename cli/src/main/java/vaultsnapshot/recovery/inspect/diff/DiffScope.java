@@ -1,0 +1,77 @@
+package vaultsnapshot.recovery.inspect.diff;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The part of a cluster to compare.
+ *
+ * @param namespace the namespace's path, with a trailing slash; empty for the root namespace
+ * @param paths the Vault paths of items or path prefixes, relative to the namespace; empty for
+ *     everything. A path with a trailing slash matches only as a prefix
+ */
+public record DiffScope(String namespace, List<String> paths) {
+  public static final DiffScope EVERYTHING = new DiffScope("", "");
+
+  /** Creates a scope. If one of the paths is the empty string, the scope is the whole namespace. */
+  public DiffScope {
+    paths = paths.contains("") ? List.of() : List.copyOf(paths);
+  }
+
+  public DiffScope(String namespace, String path) {
+    this(namespace, List.of(path));
+  }
+
+  /**
+   * Returns whether the scope contains the item at a Vault path, or everything under it if the path
+   * is a prefix.
+   *
+   * @param fullPath the path, including its namespace
+   */
+  boolean contains(String fullPath) {
+    if (paths.isEmpty()) {
+      return fullPath.startsWith(namespace);
+    }
+    return paths.stream().anyMatch(path -> isUnder(namespace + path, fullPath));
+  }
+
+  /** Returns those of the scope's paths that match at least one of the changed items. */
+  public List<String> pathsMatching(List<ChangedItem> items) {
+    List<String> matchingPaths = new ArrayList<>();
+    for (String path : paths) {
+      DiffScope singlePathScope = new DiffScope(namespace, path);
+      if (items.stream().anyMatch(singlePathScope::selects)) {
+        matchingPaths.add(path);
+      }
+    }
+    return matchingPaths;
+  }
+
+  private boolean selects(ChangedItem item) {
+    return overlaps(namespace + item.change().path())
+        || item.paths().stream().anyMatch(this::overlaps);
+  }
+
+  private static boolean isUnder(String scopePath, String fullPath) {
+    return fullPath.equals(scopePath)
+        || fullPath.startsWith(scopePath.endsWith("/") ? scopePath : scopePath + "/");
+  }
+
+  /**
+   * Returns whether the scope contains anything at or below a Vault path, which includes its
+   * namespace.
+   */
+  boolean overlaps(String prefix) {
+    boolean isParentOfScope =
+        namespace.startsWith(prefix)
+            || paths.stream().anyMatch(path -> (namespace + path).startsWith(prefix));
+    return contains(prefix) || (prefix.endsWith("/") && isParentOfScope);
+  }
+
+  /** Returns the path relative to the scope's namespace. */
+  String relativize(String fullPath) {
+    return fullPath.startsWith(namespace) && !fullPath.equals(namespace)
+        ? fullPath.substring(namespace.length())
+        : fullPath;
+  }
+}

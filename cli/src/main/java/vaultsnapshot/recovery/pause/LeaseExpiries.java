@@ -1,0 +1,95 @@
+package vaultsnapshot.recovery.pause;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.leases.Lease;
+import vaultsnapshot.recovery.snapshot.leases.Leases;
+
+/** When the tokens and leases of a fresh snapshot expire, unless clients renew them. */
+public final class LeaseExpiries {
+  /**
+   * The period after the snapshot in which expiry times are tracked. This limit bounds memory use,
+   * as does rounding the times to whole seconds.
+   */
+  private static final Duration HORIZON = Duration.ofHours(2);
+
+  /**
+   * How long after a lease's expiry time the server may still write because of it. This covers the
+   * rounding of that time to whole seconds, and the revocation itself.
+   */
+  private static final Duration REVOCATION_TIME = Duration.ofSeconds(2);
+
+  private final Instant takenAt;
+  private final NavigableSet<Instant> expiryTimes = new TreeSet<>();
+  private final NavigableMap<Instant, Map<String, Long>> renewableCountsBySecond = new TreeMap<>();
+  private boolean isComplete = true;
+
+  LeaseExpiries(Instant takenAt) {
+    this.takenAt = takenAt;
+  }
+
+  static LeaseExpiries of(OpenSnapshot snapshot) throws IOException {
+    LeaseExpiries expiries = new LeaseExpiries(snapshot.takenAt());
+    try {
+      Leases.forEach(snapshot, expiries::addIfWithinHorizon);
+    } catch (ExplainedException unreadable) {
+      // An unreadable lease only makes the forecast incomplete. It doesn't need to stop the pause,
+      // which copies lease records unchanged.
+      expiries.isComplete = false;
+    }
+    return expiries;
+  }
+
+  void addIfWithinHorizon(Lease lease) {
+    // Ignore leases that expired well before the snapshot: Vault has failed to revoke them, and
+    // retries only occasionally.
+    if (lease.expiresBy(takenAt.plus(HORIZON))
+        && !lease.expiresBy(takenAt.minus(REVOCATION_TIME))) {
+      Instant expirySecond = lease.expiresAt().orElseThrow().truncatedTo(ChronoUnit.SECONDS);
+      expiryTimes.add(expirySecond);
+      if (lease.isRenewable() && !lease.expiresBy(takenAt)) {
+        renewableCountsBySecond
+            .computeIfAbsent(expirySecond, _ -> new TreeMap<>())
+            .merge(lease.groupLabel(), 1L, Long::sum);
+      }
+    }
+  }
+
+  /** Returns whether all leases could be read. */
+  public boolean isComplete() {
+    return isComplete;
+  }
+
+  /**
+   * Counts, by role, the renewable leases that expire within the given time after the snapshot.
+   * This estimates how many leases a pause of that length would keep clients from renewing.
+   */
+  public Map<String, Long> countRenewableWithin(Duration pauseLength) {
+    Map<String, Long> countsByRole = new TreeMap<>();
+    renewableCountsBySecond
+        .headMap(takenAt.plus(pauseLength))
+        .values()
+        .forEach(roleCounts ->
+            roleCounts.forEach((role, count) -> countsByRole.merge(role, count, Long::sum)));
+    return countsByRole;
+  }
+
+  boolean hasAnyBetween(Instant from, Instant to) {
+    return !expiryTimes.subSet(from.minus(REVOCATION_TIME), to).isEmpty();
+  }
+
+  Stream<BusyTime> busyTimes() {
+    return expiryTimes.stream()
+        .map(expiryTime -> new BusyTime(expiryTime, expiryTime.plus(REVOCATION_TIME)));
+  }
+}

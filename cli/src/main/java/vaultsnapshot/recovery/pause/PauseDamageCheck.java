@@ -1,0 +1,67 @@
+package vaultsnapshot.recovery.pause;
+
+import java.util.List;
+import java.util.function.Predicate;
+import vaultsnapshot.core.archive.DamagedArchiveException;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.restore.DamagedRecordsInRestore;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
+import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
+
+/**
+ * Refuses a pause that would make the cluster load storage records that can't be decrypted. Some of
+ * those can leave the cluster sealed.
+ */
+public final class PauseDamageCheck {
+  private PauseDamageCheck() {}
+
+  /**
+   * Fails if the running cluster has damaged records that could leave it sealed. A pause restores
+   * the cluster's own data, so the active node would load those records again.
+   */
+  static void requireClusterCanUnseal(CurrentCluster cluster) throws ExplainedException {
+    List<DamagedRecord> dangerousRecords =
+        KnownDamage.hiddenIn(cluster.snapshot()).recordsThatMayBlockUnseal();
+    if (dangerousRecords.isEmpty()) {
+      return;
+    }
+    String repairAdvice =
+        dangerousRecords.stream().allMatch(DamagedRecord::isLease)
+            ? "To remove these leases, stop your clients, take a new snapshot, and restore it with 'vault-snapshot restore %s'"
+                .formatted(DamagedRecordsInRestore.SKIP_LEASES_OPTION)
+            : "To repair the cluster, restore an older snapshot that passes 'vault-snapshot verify --decrypt'";
+    throw new ExplainedException(
+        "This plan needs a pause, which could leave the cluster sealed, because the running cluster has damaged records:\n%s\nNothing was changed. A restart or a leader change is just as dangerous. %s (%s)."
+            .formatted(
+                DamagedRecord.formatList(dangerousRecords), repairAdvice, KnownDamage.MANUAL_PAGE));
+  }
+
+  /**
+   * Fails if a mount that is recovered as a whole has damaged records in the snapshot.
+   *
+   * @param isWanted tests whether the item at a path is recovered with its mount. Damage that
+   *     affects only items which are left out is ignored
+   */
+  public static void requireIntactMounts(
+      SnapshotMounts older, PauseContent content, Predicate<String> isWanted)
+      throws DamagedArchiveException {
+    List<String> prefixes = content.mounts().stream().map(older::storagePrefixOf).toList();
+    List<DamagedRecord> damagedRecords =
+        KnownDamage.hiddenIn(older.snapshot()).records().stream()
+            .filter(record -> prefixes.stream().anyMatch(record.key()::startsWith))
+            .filter(record ->
+                record.risk() != DamagedRecord.Risk.ITEM_ONLY || isWanted.test(record.path()))
+            .toList();
+    if (damagedRecords.isEmpty()) {
+      return;
+    }
+    boolean affectsOnlyItems =
+        damagedRecords.stream().allMatch(record -> record.risk() == DamagedRecord.Risk.ITEM_ONLY);
+    throw DamagedArchiveException.forDamagedRecords(
+        "the pause would write records that can't be decrypted:\n%s\nNothing was changed. Use an older snapshot, or leave out %s with --exclude."
+            .formatted(
+                DamagedRecord.formatList(damagedRecords),
+                affectsOnlyItems ? "these items" : "their mounts"));
+  }
+}

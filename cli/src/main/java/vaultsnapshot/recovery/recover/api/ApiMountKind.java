@@ -1,0 +1,91 @@
+package vaultsnapshot.recovery.recover.api;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.errors.InvalidInputException;
+import vaultsnapshot.recovery.snapshot.items.Autopilot;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.snapshot.mounts.Mount;
+import vaultsnapshot.recovery.write.api.ApiItem;
+
+/**
+ * The types of mounts whose items the API can write, each with the paths of those items relative to
+ * the mount. All other items are recovered as storage records, in a pause. To support another type,
+ * add a constant here and a class that implements {@link ApiItems}.
+ */
+public enum ApiMountKind {
+  KV(""),
+  TRANSIT("keys/"),
+  PKI("issuer/", "key/", "roles/", "config/issuers", "config/urls", "config/crl", "config/cluster"),
+  IDENTITY("entity/", "group/", "entity-alias/"),
+  SYSTEM("policies/", "workflows/", "quotas/", "mounts/", "auth/", Autopilot.API_PATH);
+
+  /**
+   * The paths that the API can write, relative to the mount. An entry that is empty or ends with a
+   * slash is a prefix, and any other entry is a single item.
+   */
+  @SuppressWarnings("ImmutableEnumChecker") // List.of makes an immutable list.
+  private final List<String> paths;
+
+  ApiMountKind(String... paths) {
+    this.paths = List.of(paths);
+  }
+
+  public static Optional<ApiMountKind> of(Mount mount) {
+    if (mount.isAuthMethod()) {
+      return Optional.empty();
+    }
+    return switch (mount.typeWithoutNsPrefix()) {
+      case "kv", "generic" -> Optional.of(KV);
+      case "transit" -> Optional.of(TRANSIT);
+      case "pki" -> Optional.of(PKI);
+      case "identity" -> Optional.of(IDENTITY);
+      case "system" -> Optional.of(SYSTEM);
+      default -> Optional.empty();
+    };
+  }
+
+  /** Returns whether the API can write the item with this path below the mount. */
+  public boolean canWrite(String name) {
+    return paths.stream()
+        .anyMatch(path ->
+            (path.isEmpty() || path.endsWith("/")) ? name.startsWith(path) : name.equals(path));
+  }
+
+  /**
+   * Returns whether the API can write the item at this path, or any item under it. The path is
+   * relative to the mount, and its trailing slash is optional.
+   */
+  public boolean canWriteAtOrBelow(String name) {
+    String prefix = (name.isEmpty() || name.endsWith("/")) ? name : name + "/";
+    return canWrite(name) || paths.stream().anyMatch(path -> path.startsWith(prefix));
+  }
+
+  ApiItems itemsOf(ApiItemSource source) throws IOException, InterruptedException {
+    return switch (this) {
+      case KV -> new KvItems(source);
+      case TRANSIT -> new TransitKeys(source);
+      case PKI -> PkiItems.of(source);
+      case IDENTITY -> _ -> recordIdentityPaths(source);
+      case SYSTEM -> new SystemItems(source);
+    };
+  }
+
+  /**
+   * Records which entities and groups the snapshot has and the user wants, without comparing them.
+   * They refer to each other, so they are planned together later, and not one by one as an {@link
+   * ApiItem}.
+   */
+  private static void recordIdentityPaths(ApiItemSource source) throws IOException {
+    if (source.hasOtherTarget()) {
+      throw new InvalidInputException("--to doesn't work for entities and groups");
+    }
+    for (Identity identity :
+        IdentityStore.read(source.older.snapshot(), source.older.storagePrefixOf(source.mount))
+            .all()) {
+      identity.itemPaths().forEach(source::recordAndTestWanted);
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package vaultsnapshot.recovery.recover.identity;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import vaultsnapshot.recovery.merge.ClusterState;
+import vaultsnapshot.recovery.merge.IdentityMerge;
+import vaultsnapshot.recovery.merge.IdentityMergeOptions;
+import vaultsnapshot.recovery.merge.MountState;
+import vaultsnapshot.recovery.merge.ThreeStates;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.write.api.LiveMounts;
+
+/**
+ * Builds the three states that {@link IdentityMerge} expects, for one namespace. They have only
+ * what that merge looks at: entities, groups, and the auth methods that their aliases refer to.
+ */
+final class IdentityStatesBuilder {
+  private final SnapshotMounts older;
+  private final MountState identityMount;
+  private final IdentityStore oldIdentities;
+
+  /** The namespace's auth methods in the snapshot, by UUID. */
+  private final Map<String, MountState> oldAuthMethods = new HashMap<>();
+
+  /**
+   * The subset of {@link #oldAuthMethods} that the running cluster has, or gets back in this run.
+   */
+  private final Map<String, MountState> currentAuthMethods = new HashMap<>();
+
+  IdentityStatesBuilder(
+      SnapshotMounts older,
+      MountState identityMount,
+      IdentityStore oldIdentities,
+      LiveMounts liveMounts,
+      Set<String> recoveredMountUuids)
+      throws IOException, InterruptedException {
+    this.older = older;
+    this.identityMount = identityMount;
+    this.oldIdentities = oldIdentities;
+
+    String namespace = identityMount.mount().namespace();
+    for (NamespacedMount method : older.all()) {
+      if (method.entry().isAuthMethod() && method.namespace().equals(namespace)) {
+        MountState state =
+            new MountState(method, older.storagePrefixOf(method), /* isNewAndEmpty= */ false);
+        oldAuthMethods.put(method.uuid(), state);
+        if (recoveredMountUuids.contains(method.uuid()) || liveMounts.mayHaveAuthMethod(method)) {
+          currentAuthMethods.put(method.uuid(), state);
+        }
+      }
+    }
+  }
+
+  /** Returns states in which everything that differs from the snapshot is part of the incident. */
+  ThreeStates toThreeStates(IdentityStore currentIdentities, IdentityMergeOptions options) {
+    UnaryOperator<Identity> keepWritableParts =
+        options.keepsOriginalIds() ? UnaryOperator.identity() : Identity::withOnlyApiWritableFields;
+    ClusterState currentState =
+        stateOf(currentAuthMethods, currentIdentities.map(keepWritableParts));
+    ClusterState stateBeforeIncident =
+        stateOf(oldAuthMethods, oldIdentities.map(keepWritableParts));
+    return new ThreeStates(stateBeforeIncident, currentState, currentState);
+  }
+
+  private ClusterState stateOf(Map<String, MountState> methods, IdentityStore identities) {
+    NamespacedMount mount = identityMount.mount();
+    Map<String, FullPath> namespaces =
+        Map.of(
+            older.namespaceContaining(mount).storagePrefix(),
+            new FullPath(mount.namespacePrefix()));
+    return new ClusterState(
+        methods,
+        namespaces,
+        /* items= */ Map.of(),
+        /* specialItems= */ Map.of(),
+        /* secrets= */ Map.of(),
+        Map.of(identityMount.storagePrefix(), identities),
+        /* quotaPaths= */ Map.of());
+  }
+}

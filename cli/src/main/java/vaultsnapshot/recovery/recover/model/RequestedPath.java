@@ -1,0 +1,131 @@
+package vaultsnapshot.recovery.recover.model;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import vaultsnapshot.recovery.snapshot.names.IdentityPath;
+import vaultsnapshot.recovery.snapshot.names.PolicyName;
+
+/**
+ * A path that the user has asked to recover.
+ *
+ * @param path the Vault path in the snapshot. With a trailing slash, it selects everything under a
+ *     prefix or in a mount
+ * @param target the Vault path to write to. It differs from the source path only with {@code --to}
+ * @param onlyPlace whether to only move a mount back to this path, without recovering its contents
+ */
+public record RequestedPath(String path, String target, boolean onlyPlace) {
+  private static final Pattern POLICY_PATH_PATTERN =
+      Pattern.compile("sys/polic(?:y|ies/acl)(?:/(.*))?");
+
+  public static RequestedPath of(String path) {
+    return of(path, Optional.empty());
+  }
+
+  /**
+   * Normalizes the paths that the user typed, so that they match the paths of a snapshot's items.
+   *
+   * @param target the destination from {@code --to}, if given. As with {@code cp}, a single item
+   *     keeps its name if the destination ends with a slash
+   */
+  public static RequestedPath of(String path, Optional<String> target) {
+    String sourcePath = normalize(path);
+    String targetPath = target.map(RequestedPath::normalize).orElse(sourcePath);
+    if (sourcePath.endsWith("/") && !targetPath.endsWith("/")) {
+      targetPath += "/";
+    } else if (!sourcePath.endsWith("/") && targetPath.endsWith("/")) {
+      targetPath += sourcePath.substring(sourcePath.lastIndexOf('/') + 1);
+    }
+    return new RequestedPath(sourcePath, targetPath, false);
+  }
+
+  /**
+   * Normalizes the path of a policy or workflow. The API has two paths for each policy, and the
+   * server stores the names of policies and workflows in lower case.
+   */
+  private static String normalize(String path) {
+    if (path.startsWith("sys/workflows/manage/")) {
+      return path.toLowerCase(Locale.ROOT);
+    }
+    Matcher policy = POLICY_PATH_PATTERN.matcher(path);
+    if (!policy.matches()) {
+      return path;
+    }
+    return new PolicyName(Objects.requireNonNullElse(policy.group(1), "")).pathIn("").text();
+  }
+
+  public boolean isPrefix() {
+    return path.endsWith("/");
+  }
+
+  /** Returns whether the item is recovered to another path. */
+  public boolean hasOtherTargetPath() {
+    return !path.equals(target);
+  }
+
+  public RequestedPath asPrefix() {
+    return isPrefix() ? this : new RequestedPath(path + "/", target + "/", onlyPlace);
+  }
+
+  /** Returns whether {@code part} is this path or lies below it, ignoring trailing slashes. */
+  public boolean contains(RequestedPath part) {
+    return part.asPrefix().path.startsWith(asPrefix().path);
+  }
+
+  /**
+   * Returns whether both paths refer to entities or groups, so that one could be a member of the
+   * other.
+   */
+  public boolean mayLinkTo(RequestedPath other) {
+    return isIdentity() && other.isIdentity();
+  }
+
+  /** Returns whether excluding this path can narrow a recovery of the given paths. */
+  public boolean canBeExcludedFrom(List<RequestedPath> paths) {
+    return paths.stream().anyMatch(path -> path.contains(this) || path.mayLinkTo(this));
+  }
+
+  public boolean isIdentity() {
+    return IdentityPath.parse(path).isPresent();
+  }
+
+  /** Returns a copy with the prefix of the namespace in which the user typed the path. */
+  public RequestedPath withNamespacePrefix(String prefix) {
+    return new RequestedPath(prefix + path, prefix + target, onlyPlace);
+  }
+
+  /**
+   * Normalizes the part of the path after its namespace, as {@link #of} does. This has to wait
+   * until the snapshot shows which leading segments are namespaces.
+   */
+  public RequestedPath normalizedIn(String namespacePrefix) {
+    if (onlyPlace || path.equals(namespacePrefix) || !target.startsWith(namespacePrefix)) {
+      return this;
+    }
+    int start = namespacePrefix.length();
+    return of(path.substring(start), Optional.of(target.substring(start)))
+        .withNamespacePrefix(namespacePrefix);
+  }
+
+  /**
+   * Returns a copy whose path is spelled as the snapshot stores it. The target changes too, unless
+   * the item is recovered to another path.
+   */
+  public RequestedPath withSourcePath(String storedPath) {
+    return new RequestedPath(storedPath, hasOtherTargetPath() ? target : storedPath, onlyPlace);
+  }
+
+  /** Removes trailing whitespace and a trailing slash, as {@code vault kv get} does. */
+  public RequestedPath withoutTrailingSlashOrSpace() {
+    return new RequestedPath(
+        path.replaceFirst("/?\\s*$", ""), target.replaceFirst("/?\\s*$", ""), onlyPlace);
+  }
+
+  /** Returns the target path of an item at or below this path. */
+  public String targetOf(String item) {
+    return target + item.substring(path.length());
+  }
+}

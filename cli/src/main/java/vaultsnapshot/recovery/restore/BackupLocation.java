@@ -1,0 +1,58 @@
+package vaultsnapshot.recovery.restore;
+
+import java.io.IOException;
+import java.util.Optional;
+import vaultsnapshot.core.catalog.ListedSnapshot;
+import vaultsnapshot.core.catalog.SnapshotCatalog;
+import vaultsnapshot.core.s3.BucketObject;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.cluster.TargetCluster;
+import vaultsnapshot.recovery.restore.check.ClusterComparison;
+
+/**
+ * Where the backup of the target cluster is stored before a restore. It must not go under another
+ * cluster's S3 prefix, where it would become that cluster's newest snapshot and trigger an alarm.
+ */
+public enum BackupLocation {
+  NONE,
+  LOCAL_FILE,
+  /** The S3 bucket, under the prefix that {@code CLUSTER_NAME} names. */
+  S3_PREFIX;
+
+  /**
+   * Chooses where to store the pre-restore backup.
+   *
+   * @param wantsBackup whether the user wants a backup; false with {@code --no-backup}
+   * @param prefixBelongsToCluster a check that the S3 prefix belongs to the target cluster (see
+   *     {@link #prefixBelongsToCluster}). It is only run if the answer matters
+   */
+  public static BackupLocation choose(
+      ClusterComparison comparison, boolean wantsBackup, Task<Boolean> prefixBelongsToCluster)
+      throws IOException, InterruptedException {
+    if (!wantsBackup || comparison.hasNewClusterOption()) {
+      return NONE;
+    }
+    // A copy of a cluster can have the original's cluster ID, so the ID can't show whose S3 prefix
+    // this is. Use a local file in that case.
+    boolean mayBeCopy = comparison.sourceRelation() == ClusterComparison.SourceRelation.OTHER_NODES;
+    if (mayBeCopy || comparison.target().contents().isEmpty()) {
+      return LOCAL_FILE;
+    }
+    return prefixBelongsToCluster.run() ? S3_PREFIX : LOCAL_FILE;
+  }
+
+  /**
+   * Returns whether the S3 prefix can be assumed to belong to the cluster. It can't if its newest
+   * snapshot, not counting pre-restore backups, has another cluster's ID.
+   */
+  public static boolean prefixBelongsToCluster(SnapshotCatalog catalog, TargetCluster cluster)
+      throws IOException, InterruptedException {
+    for (ListedSnapshot listedSnapshot : catalog.list()) {
+      if (!listedSnapshot.name().isPreRestoreBackup()) {
+        Optional<String> id = catalog.find(listedSnapshot.name()).flatMap(BucketObject::clusterId);
+        return id.isEmpty() || id.get().equals(cluster.activeNode().clusterId());
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,105 @@
+package vaultsnapshot.recovery.restore;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Optional;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.tasks.IoRunnable;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.recovery.restore.check.ClusterComparison;
+import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
+import vaultsnapshot.recovery.restore.send.Restore;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.edit.ConfigFileDeclarations;
+import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
+import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
+
+/**
+ * Restores a snapshot that keeps its own seal. Afterwards, the cluster has the snapshot's unseal
+ * keys and tokens.
+ *
+ * @param keepsRecoveryKeys whether the CLI has made sure that the cluster's current recovery keys
+ *     stay valid
+ * @param unsealKeys the keys with which to unseal nodes that seal themselves; empty if the user
+ *     didn't enter them
+ */
+public record PlainPayload(
+    IncomingSnapshot.Unchanged incomingSnapshot,
+    Task<InputStream> archiveOpener,
+    long sizeBytes,
+    RewriteReport report,
+    boolean keepsRecoveryKeys,
+    List<byte[]> unsealKeys)
+    implements RestorePayload {
+
+  public PlainPayload(
+      IncomingSnapshot.Unchanged incomingSnapshot,
+      Task<InputStream> archiveOpener,
+      long sizeBytes,
+      RewriteReport report,
+      boolean keepsRecoveryKeys) {
+    this(incomingSnapshot, archiveOpener, sizeBytes, report, keepsRecoveryKeys, List.of());
+  }
+
+  /** Returns this restore with the cluster's unseal keys. The caller zeroes them afterwards. */
+  public PlainPayload withUnsealKeys(List<byte[]> keys) {
+    return new PlainPayload(
+        incomingSnapshot, archiveOpener, sizeBytes, report, keepsRecoveryKeys, keys);
+  }
+
+  /**
+   * Returns this restore without the snapshot's audit devices and plugins that conflict with the
+   * server's configuration file, and with the cluster's current recovery keys if possible.
+   */
+  PlainPayload withoutConflictsWith(
+      ConfigFileDeclarations declarations,
+      OpenSnapshot decryptedSnapshot,
+      Optional<OpenSnapshot> targetSnapshot,
+      BestEffortChecks checks)
+      throws IOException {
+    if (targetSnapshot.isPresent() && incomingSnapshot.comparison().mayHaveOtherRecoveryKeys()) {
+      try {
+        return withConflictRemoval(
+            declarations.removeConflicts(decryptedSnapshot, targetSnapshot), /* keepsKeys= */ true);
+      } catch (ExplainedException failure) {
+        // The plan warns about the recovery keys. The conflicts must still be removed.
+        checks.addSkipReason(failure.getMessage());
+      }
+    }
+    return withConflictRemoval(
+        declarations.removeConflicts(decryptedSnapshot, Optional.empty()), /* keepsKeys= */ false);
+  }
+
+  private PlainPayload withConflictRemoval(
+      ConfigFileDeclarations.ConflictRemoval conflictRemoval, boolean keepsKeys)
+      throws IOException {
+    if (conflictRemoval.archive().isEmpty()) {
+      return new PlainPayload(
+          incomingSnapshot,
+          archiveOpener,
+          sizeBytes,
+          conflictRemoval.report(),
+          keepsKeys,
+          unsealKeys);
+    }
+    RewrittenArchive archive = conflictRemoval.archive().get();
+    return new PlainPayload(
+        incomingSnapshot,
+        archive::open,
+        archive.sizeBytes(),
+        conflictRemoval.report(),
+        keepsKeys,
+        unsealKeys);
+  }
+
+  @Override
+  public void run(Restore restore, IoRunnable beforeLastBytes)
+      throws IOException, InterruptedException {
+    ClusterComparison comparison = incomingSnapshot.comparison();
+    restore.apply(archiveOpener, sizeBytes, comparison.hasNewClusterOption(), beforeLastBytes);
+    if (!comparison.mayEndSealed()) {
+      restore.unsealIfSelfSealed(unsealKeys);
+    }
+  }
+}

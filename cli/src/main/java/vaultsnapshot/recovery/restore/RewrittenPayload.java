@@ -1,0 +1,63 @@
+package vaultsnapshot.recovery.restore;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Predicate;
+import vaultsnapshot.core.tasks.IoRunnable;
+import vaultsnapshot.recovery.restore.check.IncomingSnapshot;
+import vaultsnapshot.recovery.restore.send.Restore;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.ServerVersion;
+import vaultsnapshot.recovery.snapshot.edit.Plugin;
+import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
+import vaultsnapshot.recovery.snapshot.edit.RewrittenArchive;
+import vaultsnapshot.recovery.snapshot.edit.RootTokens;
+import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
+
+/**
+ * Restores a snapshot that is rewritten for a cluster. Afterwards, the cluster still has its own
+ * unseal keys and root tokens.
+ */
+public record RewrittenPayload(
+    RewrittenArchive archive,
+    long sizeBytes,
+    RewriteReport report,
+    IncomingSnapshot.MadeForTarget incomingSnapshot,
+    Predicate<String> keptRecordFilter,
+    RootTokens.KeptTokens rootTokens)
+    implements RestorePayload {
+  /**
+   * Prepares a restore by rewriting a snapshot for the target cluster, without changing that
+   * cluster. {@link SnapshotRewriter} describes the other parameters.
+   *
+   * @param version the product and version of the server that wrote the snapshot
+   */
+  public static RewrittenPayload prepare(
+      OpenSnapshot snapshot,
+      ServerVersion version,
+      OpenSnapshot target,
+      SnapshotRewriter.Purpose purpose,
+      Plugin.Catalog plugins,
+      Optional<String> operatorAccessor)
+      throws IOException {
+    SnapshotRewriter rewriter =
+        new SnapshotRewriter(snapshot, target, purpose, plugins, operatorAccessor);
+    RewrittenArchive archive = rewriter.archive();
+    IncomingSnapshot.MadeForTarget incoming =
+        new IncomingSnapshot.MadeForTarget(version, rewriter.mountTableSize(), target);
+    return new RewrittenPayload(
+        archive,
+        archive.sizeBytes(),
+        rewriter.report(),
+        incoming,
+        rewriter::keepsRecord,
+        rewriter.rootTokens());
+  }
+
+  @Override
+  public void run(Restore restore, IoRunnable beforeLastBytes)
+      throws IOException, InterruptedException {
+    restore.apply(archive::open, sizeBytes, false, beforeLastBytes);
+    restore.unsealIfSelfSealed(incomingSnapshot.targetSnapshot().unsealKeys());
+  }
+}

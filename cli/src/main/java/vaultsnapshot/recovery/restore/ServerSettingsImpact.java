@@ -1,0 +1,112 @@
+package vaultsnapshot.recovery.restore;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import vaultsnapshot.recovery.restore.check.ClusterComparison;
+import vaultsnapshot.recovery.restore.check.SourceClusterState;
+import vaultsnapshot.recovery.restore.check.TargetWarning;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.edit.AuditDevices;
+import vaultsnapshot.recovery.snapshot.edit.RootTokens;
+import vaultsnapshot.recovery.snapshot.items.Autopilot;
+import vaultsnapshot.recovery.snapshot.seal.Seal;
+import vaultsnapshot.recovery.snapshot.storage.Keyring;
+
+/**
+ * How a restore affects the cluster's own keys, audit devices and autopilot settings.
+ *
+ * @param revertsKeyRotation whether new writes will use an encryption key that the cluster has
+ *     retired
+ * @param lostAutopilotSettings the source cluster's autopilot settings that a move doesn't bring
+ *     along, by their names in the API
+ */
+public record ServerSettingsImpact(
+    List<TargetWarning> warnings,
+    boolean revertsKeyRotation,
+    Map<String, String> lostAutopilotSettings) {
+
+  static ServerSettingsImpact compare(
+      ClusterComparison comparison,
+      SourceClusterState sourceState,
+      RestorePayload payload,
+      DecryptedSnapshots decrypted,
+      BestEffortChecks checks)
+      throws IOException, InterruptedException {
+    if (sourceState == SourceClusterState.STILL_RUNNING
+        && payload instanceof RewrittenPayload copy) {
+      return new ServerSettingsImpact(
+          warningsForCopy(copy.rootTokens(), decrypted, checks), false, Map.of());
+    }
+    List<TargetWarning> warnings = new ArrayList<>();
+    if (payload instanceof PlainPayload plain
+        && !plain.keepsRecoveryKeys()
+        && comparison.mayHaveOtherRecoveryKeys()) {
+      warnings.add(new TargetWarning.RecoveryKeysDiffer());
+    }
+    Map<String, String> lostAutopilotSettings = new TreeMap<>();
+    if (decrypted.toRestore().isPresent() && decrypted.currentOfTarget().isPresent()) {
+      OpenSnapshot snapshot = decrypted.toRestore().get();
+      OpenSnapshot current = decrypted.currentOfTarget().get();
+      checks
+          .runOrSkip(() -> AuditDevices.describeMissingIn(snapshot, current))
+          .filter(devices -> !devices.isEmpty())
+          .map(TargetWarning.LostAuditDevices::new)
+          .ifPresent(warnings::add);
+      if (payload instanceof RewrittenPayload && !mayBeSameCluster(comparison)) {
+        checks
+            .runOrSkip(() -> Autopilot.differingSettings(snapshot, current))
+            .ifPresent(lostAutopilotSettings::putAll);
+      }
+    }
+    return new ServerSettingsImpact(
+        warnings,
+        mayBeSameCluster(comparison) && wasKeyRotated(comparison, decrypted),
+        lostAutopilotSettings);
+  }
+
+  private static boolean mayBeSameCluster(ClusterComparison comparison) {
+    return comparison.sourceRelation() != ClusterComparison.SourceRelation.OTHER_CLUSTER;
+  }
+
+  private static boolean wasKeyRotated(ClusterComparison comparison, DecryptedSnapshots decrypted) {
+    if (decrypted.toRestore().isPresent() && decrypted.currentOfTarget().isPresent()) {
+      Keyring snapshotKeyring = decrypted.toRestore().get().keyring();
+      Keyring currentKeyring = decrypted.currentOfTarget().get().keyring();
+      // A copy has unrelated keys, so its rollback reverts no rotation.
+      return !snapshotKeyring.hasAllKeysOf(currentKeyring)
+          && snapshotKeyring.sharesKeyWith(currentKeyring);
+    }
+    int term = comparison.snapshotOrigin().keyFingerprints().term();
+    return term > 0 && term < comparison.target().keyFingerprints().term();
+  }
+
+  private static List<TargetWarning> warningsForCopy(
+      RootTokens.KeptTokens keptTokens, DecryptedSnapshots decrypted, BestEffortChecks checks)
+      throws IOException, InterruptedException {
+    List<TargetWarning> warnings = new ArrayList<>();
+    if (decrypted
+        .currentOfTarget()
+        .orElseThrow()
+        .keyring()
+        .sharesKeyWith(decrypted.toRestore().orElseThrow().keyring())) {
+      warnings.add(new TargetWarning.TargetHadSourceKeyring());
+    }
+    Seal sourceSeal = decrypted.toRestore().orElseThrow().sealKeys().rootKeySeal();
+    if (checks
+        .runOrSkip(() ->
+            decrypted.currentOfTarget().orElseThrow().sealKeys().canDecryptMessageOf(sourceSeal))
+        .orElse(false)) {
+      warnings.add(new TargetWarning.SharedSealKey());
+    }
+    if (keptTokens.sharesOperatorToken()) {
+      warnings.add(new TargetWarning.SharedToken());
+    }
+    if (keptTokens.tokens().isEmpty()) {
+      warnings.add(new TargetWarning.NoRootToken());
+    }
+    return warnings;
+  }
+}

@@ -1,0 +1,64 @@
+package vaultsnapshot.recovery.snapshot.edit;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import vaultsnapshot.core.archive.ArchiveVerifier;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.PackedArchive;
+import vaultsnapshot.recovery.snapshot.SealedSnapshot;
+import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
+
+/**
+ * Refuses to rewrite a snapshot that has content which the CLI doesn't recognize. A rewrite would
+ * drop an unknown file of the archive, and leave the records of an unknown seal as they are.
+ */
+public final class UnknownContentCheck {
+  public static final String SNAPSHOT_SUBJECT = "The snapshot";
+  public static final String CLUSTER_SUBJECT = "A fresh snapshot of the cluster";
+
+  private UnknownContentCheck() {}
+
+  /**
+   * The refusal to rewrite a snapshot with unknown content. It ends the command, even if the
+   * rewrite was part of an optional check.
+   */
+  public static final class Refusal extends ExplainedException {
+    private Refusal(String message) {
+      super(message);
+    }
+  }
+
+  /**
+   * Refuses a snapshot with unknown content. This reads the archive again, unless it is already
+   * unpacked.
+   */
+  public static void requireNone(String subject, OpenSnapshot snapshot) throws IOException {
+    SealedSnapshot.Archive originalArchive = snapshot.archive().original();
+    if (originalArchive instanceof PackedArchive packed) {
+      try (InputStream archive = packed.byteSource().open()) {
+        requireNone(subject, ArchiveVerifier.verify(archive).unknownContent());
+      }
+    } else {
+      try (UnpackedArchive.Pass pass = (UnpackedArchive.Pass) originalArchive.open()) {
+        requireNone(subject, pass.unknownContent());
+      }
+    }
+  }
+
+  /**
+   * Refuses a snapshot if verifying its archive found unknown content.
+   *
+   * @param subject the words that name the snapshot at the start of the error message
+   * @param unknownContent descriptions of the unknown content, from the archive verifier
+   */
+  public static void requireNone(String subject, List<String> unknownContent)
+      throws ExplainedException {
+    if (!unknownContent.isEmpty()) {
+      throw new Refusal(
+          "%s has content that this release of the CLI doesn't recognize: %s. Continuing could lose or corrupt that content, so nothing was changed. Use a newer release of vault-snapshot (docs/reference/versions.md). Or, to replace all of the cluster's data with a snapshot, use Vault's own 'vault operator raft snapshot restore'."
+              .formatted(subject, String.join(", ", unknownContent)));
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package vaultsnapshot.recovery.snapshot.mounts;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Where each built-in auth method attaches policies. All paths are relative to the mount. */
+@SuppressWarnings("ImmutableEnumChecker") // The lists are unmodifiable.
+public enum AuthMethodKind {
+  // types, logins, mappings, configs, own policy fields
+  USERPASS("userpass", "users/", "", "", ""),
+  ROLE_BASED("approle jwt oidc kubernetes aws azure gcp", "role/", "", "", ""),
+  ALICLOUD_OR_OCI("alicloud oci", "role/", "", "", ""),
+  CLOUD_FOUNDRY("cf pcf", "roles/", "", "", ""),
+  CERT("cert", "certs/", "", "", ""),
+  TOKEN("token ns_token", "roles/", "", "", "allowed_policies"),
+  LDAP_OR_OKTA("ldap okta", "", "users/ groups/", "config", ""),
+  KERBEROS("kerberos", "", "groups/", "config/ldap", ""),
+  RADIUS("radius", "", "users/", "config", AuthMethodKind.RADIUS_POLICY_FIELD),
+  GITHUB("github", "", "map/teams/ map/users/", "config", AuthMethodKind.GITHUB_POLICY_FIELD);
+
+  /** The field in which a GitHub team or user has its policies, separated by commas. */
+  public static final String GITHUB_POLICY_FIELD = "value";
+
+  /** The field of RADIUS's configuration with the policies of users who have no entry in Vault. */
+  public static final String RADIUS_POLICY_FIELD = "unregistered_user_policies";
+
+  /** The policy fields that most methods have. Older records spell one with a capital letter. */
+  private static final String COMMON_POLICY_FIELDS = "token_policies policies Policies";
+
+  private final List<String> types;
+  private final List<String> loginItemPrefixes;
+  private final List<String> mappingPrefixes;
+  private final List<String> configPaths;
+  private final List<String> extraPolicyFields;
+
+  AuthMethodKind(
+      String types,
+      String loginItemPrefixes,
+      String mappingPrefixes,
+      String configPaths,
+      String extraPolicyFields) {
+    this.types = splitWords(types);
+    this.loginItemPrefixes = splitWords(loginItemPrefixes);
+    this.mappingPrefixes = splitWords(mappingPrefixes);
+    this.configPaths = splitWords(configPaths);
+    this.extraPolicyFields = splitWords(extraPolicyFields);
+  }
+
+  /** Returns nothing for the type of an external plugin. */
+  public static Optional<AuthMethodKind> of(String type) {
+    return Stream.of(values()).filter(kind -> kind.types.contains(type)).findFirst();
+  }
+
+  /** Returns the fields in which any method attaches policies, as stored and in the API. */
+  public static List<String> allPolicyFields() {
+    return Stream.concat(
+            splitWords(COMMON_POLICY_FIELDS).stream(),
+            Stream.of(values()).flatMap(kind -> kind.extraPolicyFields.stream()))
+        .toList();
+  }
+
+  /** Returns the prefixes of the users or roles without which nobody can log in as them. */
+  public List<String> loginItemPrefixes() {
+    return loginItemPrefixes;
+  }
+
+  /**
+   * Returns the prefixes of the items that give policies to people whom another system
+   * authenticates. Without such an item, they may still log in, and escape its {@code deny} rules.
+   */
+  public List<String> mappingPrefixes() {
+    return mappingPrefixes;
+  }
+
+  /** Returns the paths of the settings that give policies to every login. */
+  public List<String> configPaths() {
+    return configPaths;
+  }
+
+  private static List<String> splitWords(String text) {
+    return text.isEmpty() ? List.of() : List.of(text.split(" ", -1));
+  }
+}

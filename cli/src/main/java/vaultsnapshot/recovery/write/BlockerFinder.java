@@ -1,0 +1,137 @@
+package vaultsnapshot.recovery.write;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import vaultsnapshot.core.errors.ExplainedException;
+import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.recovery.apply.WritePlan;
+import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.cluster.PermissionCheck;
+import vaultsnapshot.recovery.cluster.RequiredCapabilities;
+import vaultsnapshot.recovery.merge.WantedWrite;
+import vaultsnapshot.recovery.pause.CurrentCluster;
+import vaultsnapshot.recovery.pause.LibraryAccounts;
+import vaultsnapshot.recovery.pause.PauseContent;
+import vaultsnapshot.recovery.pause.RestoredMountCheck;
+import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Skip;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+import vaultsnapshot.recovery.write.api.OperatorAccess;
+
+/**
+ * Finds the problems that would keep a {@code recover} or {@code undo} run from finishing. If there
+ * is one, the run writes nothing, because half a recovery can be worse than none.
+ */
+public final class BlockerFinder {
+
+  private BlockerFinder() {}
+
+  /**
+   * Returns the problems that block the whole run: mounts that can't be recovered, LDAP accounts
+   * that another library has taken, and threats to the operator's own token.
+   *
+   * @param isReplaced tests whether the run overwrites the item at a Vault path, which includes its
+   *     namespace
+   */
+  public static List<Skip> find(
+      SnapshotMounts older,
+      CurrentCluster cluster,
+      PauseContent pause,
+      OperatorTokenCheck tokenCheck,
+      Predicate<String> isReplaced)
+      throws IOException, InterruptedException {
+    List<Skip> obstacles = new ArrayList<>();
+    BiConsumer<FullPath, Note> addObstacle =
+        (path, reason) -> obstacles.add(new Skip(path, Skip.Category.BLOCKER, reason));
+    for (NamespacedMount mount : pause.mounts()) {
+      // Report conflicts with existing mounts now. Otherwise, the same errors would only occur when
+      // the pause merges the snapshots.
+      findPathConflicts(mount, older, cluster.mounts(), pause)
+          .forEach(reason -> addObstacle.accept(mount.path(), reason));
+      RestoredMountCheck.findMissingPlugin(cluster.target().plugins(), mount.entry())
+          .ifPresent(reason -> addObstacle.accept(mount.path(), reason));
+    }
+    new LibraryAccounts(pause, cluster.mounts())
+        .conflicts()
+        .forEach((library, other) ->
+            addObstacle.accept(
+                new FullPath(library), ItemProblem.LIBRARY_ACCOUNT_TAKEN.noteAbout(other)));
+    (pause.isEmpty()
+            ? tokenCheck.findRevocationRisks()
+            : findPauseRisks(cluster, pause, tokenCheck, isReplaced))
+        .forEach(reason -> addObstacle.accept(WritePlan.OPERATOR_TOKEN_PATH, reason));
+    return obstacles;
+  }
+
+  /** Returns why a mount can't return to its path, and whose logins making room would affect. */
+  public static List<Note> findPathConflicts(
+      NamespacedMount mount, SnapshotMounts older, SnapshotMounts current, PauseContent pause)
+      throws IOException {
+    List<Note> reasons = new ArrayList<>();
+    MountConflicts.find(current, mount, pause.movedAsidePaths().keySet())
+        .blockerMessages()
+        .forEach(error -> reasons.add(ItemProblem.ERROR.note(error)));
+    if (reasons.isEmpty() || !mount.entry().isAuthMethod()) {
+      return reasons;
+    }
+    List<FullPath> displacedLogins = new ArrayList<>();
+    for (NamespacedMount other : current.all()) {
+      if (other.path().overlaps(mount.path())) {
+        displacedLogins.addAll(userAndRolePaths(current, other));
+      }
+    }
+    if (!displacedLogins.isEmpty()) {
+      // A long list is shortened, so start with the logins that the recovered mount won't have.
+      Set<FullPath> recoveredLogins = Set.copyOf(userAndRolePaths(older, mount));
+      displacedLogins.sort(Comparator.comparing(recoveredLogins::contains));
+      reasons.addFirst(ItemProblem.DISPLACES_LOGINS.noteAbout(displacedLogins));
+    }
+    return reasons;
+  }
+
+  private static List<FullPath> userAndRolePaths(
+      SnapshotMounts snapshot, NamespacedMount authMethod) throws IOException {
+    return MountItem.allOmittableIn(snapshot, authMethod).stream()
+        .filter(each -> !each.belongsToWholeMount())
+        .map(each -> each.item().path())
+        .sorted()
+        .toList();
+  }
+
+  /**
+   * Returns a blocking problem if one of these API writes would disable the entity of the
+   * operator's own token. Unlike {@code find}, this needs no fresh snapshot of the cluster.
+   */
+  public static List<Skip> findOperatorEntityBlockers(
+      List<WantedWrite.EntityOrGroup> writes, OperatorAccess operator) {
+    return OperatorTokenCheck.findDisabledEntityRisks(operator, writes).stream()
+        .map(reason -> new Skip(WritePlan.OPERATOR_TOKEN_PATH, Skip.Category.BLOCKER, reason))
+        .toList();
+  }
+
+  private static List<Note> findPauseRisks(
+      CurrentCluster cluster,
+      PauseContent pause,
+      OperatorTokenCheck tokenCheck,
+      Predicate<String> isReplaced)
+      throws IOException, InterruptedException {
+    try {
+      new PermissionCheck(cluster.session(), RequiredCapabilities.PAUSE, pause::mountPaths)
+          .runExplainingDenial(
+              () -> ClientPause.requireCapableToken(cluster.session(), cluster.rateLimits()));
+    } catch (ExplainedException failure) {
+      return List.of(ItemProblem.ERROR.note(Failures.message(failure)));
+    }
+    return tokenCheck.findPauseRisks(
+        policy -> isReplaced.test(policy.pathIn("").text()), pause.policies());
+  }
+}

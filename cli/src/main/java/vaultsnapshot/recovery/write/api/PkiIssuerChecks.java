@@ -1,0 +1,126 @@
+package vaultsnapshot.recovery.write.api;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
+import vaultsnapshot.core.tasks.Task;
+import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.merge.ItemRef;
+import vaultsnapshot.recovery.snapshot.Namespace;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.items.FieldRules;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+
+/**
+ * Checks a snapshot's PKI engines for private keys that have no CA certificate yet, and for CAs
+ * that have been revoked since the snapshot. The checks apply both to API writes and to pauses.
+ */
+public final class PkiIssuerChecks {
+  private static final Pattern ISSUER_RECORD_PATTERN = Pattern.compile("config/issuer/.+");
+  private static final Pattern KEY_RECORD_PATTERN = Pattern.compile("config/key/.+");
+
+  private PkiIssuerChecks() {}
+
+  /**
+   * Returns whether a PKI engine in the snapshot has a private key with this name that no issuer
+   * uses yet. An unnamed key is matched by its ID.
+   */
+  public static boolean hasKeyWithoutIssuer(
+      SnapshotMounts snapshot, NamespacedMount engine, String name) throws IOException {
+    Namespace namespace = snapshot.namespaceContaining(engine);
+    Set<String> usedKeyIds = new HashSet<>();
+    namespace
+        .readEntries(engine.entry(), ISSUER_RECORD_PATTERN)
+        .values()
+        .forEach(issuer -> usedKeyIds.add(text(issuer, "key_id")));
+    return namespace.readEntries(engine.entry(), KEY_RECORD_PATTERN).values().stream()
+        .anyMatch(key -> nameOrId(key).equals(name) && !usedKeyIds.contains(text(key, "id")));
+  }
+
+  /**
+   * Finds the CAs in a snapshot that their parent CA has revoked in the running cluster since the
+   * snapshot.
+   *
+   * @param isWanted tests whether to check a CA, given its PKI engine and the CA
+   * @return for each revoked CA, the current path of the PKI engine that revoked it
+   */
+  public static Map<ItemRef, String> findRevoked(
+      SnapshotMounts snapshot,
+      Collection<NamespacedMount> mountsToSearch,
+      BiPredicate<NamespacedMount, ItemRef> isWanted,
+      LiveMounts liveMounts)
+      throws IOException, InterruptedException {
+    Map<String, ItemRef> issuersBySerial = new HashMap<>();
+    for (NamespacedMount engine : pkiEngines(mountsToSearch)) {
+      snapshot
+          .namespaceContaining(engine)
+          .readEntries(engine.entry(), ISSUER_RECORD_PATTERN)
+          .forEach((name, issuer) -> {
+            ItemRef item =
+                ItemRef.of(
+                    snapshot.storagePrefixOf(engine) + name,
+                    engine.path().resolve("issuer/" + nameOrId(issuer)));
+            if (isWanted.test(engine, item)) {
+              issuersBySerial.put(text(issuer, "serial_number").replace(':', '-'), item);
+            }
+          });
+    }
+    // Look for each CA's parent among all PKI engines. The engine that signed a certificate keeps a
+    // copy of it under certs/.
+    List<NamespacedMount> signers = pkiEngines(snapshot.all());
+    Set<String> keys = new HashSet<>();
+    for (NamespacedMount signer : signers) {
+      for (String serial : issuersBySerial.keySet()) {
+        keys.addAll(
+            List.of(
+                snapshot.storagePrefixOf(signer) + "certs/" + serial,
+                snapshot.storagePrefixOf(signer) + "revoked/" + serial));
+      }
+    }
+    Set<String> existingKeys = snapshot.snapshot().readRecords(keys).keySet();
+    Map<ItemRef, String> revokerPathsByIssuer = new HashMap<>();
+    for (NamespacedMount signer : signers) {
+      String prefix = snapshot.storagePrefixOf(signer);
+      for (Map.Entry<String, ItemRef> issuer : issuersBySerial.entrySet()) {
+        if (existingKeys.contains(prefix + "certs/" + issuer.getKey())
+            && !existingKeys.contains(prefix + "revoked/" + issuer.getKey())) {
+          Optional<LiveMount> liveSigner = liveMounts.find(signer);
+          if (liveSigner.isPresent() && hasRevoked(liveSigner.get(), issuer.getKey())) {
+            revokerPathsByIssuer.put(issuer.getValue(), liveSigner.get().fullPath());
+          }
+        }
+      }
+    }
+    return revokerPathsByIssuer;
+  }
+
+  private static List<NamespacedMount> pkiEngines(Collection<NamespacedMount> engines) {
+    return engines.stream().filter(engine -> engine.entry().type().equals("pki")).toList();
+  }
+
+  private static boolean hasRevoked(LiveMount engine, String serial)
+      throws IOException, InterruptedException {
+    Task<JsonObject> readCertificate =
+        () -> engine.api().read(engine.path() + "cert/" + serial).orElse(Json.of());
+    return FieldRules.isSet(
+        Task.runOrEmptyOnPermanentFailure(readCertificate)
+            .orElse(Json.of())
+            .get("revocation_time"));
+  }
+
+  private static String nameOrId(JsonObject record) {
+    return text(record, "name").isEmpty() ? text(record, "id") : text(record, "name");
+  }
+
+  private static String text(JsonObject record, String field) {
+    return Json.text(record, field).orElse("");
+  }
+}
