@@ -269,7 +269,7 @@ public final class RevertRecorder {
   private void endWithCommands(RevertInstructions instructions, Writes writes) {
     boolean isSaved = save(instructions, List.of());
 
-    // If all went well, a person who knows the file doesn't need its text on the screen too. A
+    // If all went well, a person who knows the file doesn't need its text on the screen too.
     // ESSENTIAL is always printed, and REVERT_ADVICE only for scripts.
     boolean wentWell = isSaved && writes.completedNormally() && files.failureMessage().isEmpty();
     TextKind kind = wentWell && hasPointedToFile ? TextKind.REVERT_ADVICE : TextKind.ESSENTIAL;

@@ -262,7 +262,7 @@ public record Difference(
 
   /**
    * Returns this difference with the item's values in the running cluster added to its hash, {@code
-   * newLiveValuesHash}. The hash reveals a later edit of the same fields, which the remarks alone
+   * liveValuesHash}. The hash reveals a later edit of the same fields, which the remarks alone
    * wouldn't.
    */
   public Difference withLiveValuesHashed(Object... liveValues) {

@@ -167,6 +167,15 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
     return inputs.clusterReader().run().target();
   }
 
+  /**
+   * Returns whether a path is under a prefix such as cubbyhole/, where nothing can be recovered.
+   */
+  public boolean refusesWithoutLookup() {
+    return plan().skipped().stream()
+        .flatMap(skip -> skip.reasons().stream())
+        .anyMatch(Router::isRefusalOfPrefix);
+  }
+
   public boolean assumesOverwrite() {
     return notices.contains(PlanNotice.OVERWRITE_ASSUMED.note());
   }

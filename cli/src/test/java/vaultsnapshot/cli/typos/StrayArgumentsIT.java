@@ -138,9 +138,10 @@ final class StrayArgumentsIT {
     assertThat(cluster.vault.getSecret("app/db")).isEqualTo("right");
   }
 
-  @Test
-  void refusedPathIsNotTakenForTheStartOfTheNext() {
-    recover("--dry-run --snapshot FILE cubbyhole/x gone/key").assertExitCode(3);
+  @ParameterizedTest
+  @ValueSource(strings = {"cubbyhole/x", "sys/audit/", "sys/raw/x"})
+  void refusedPathIsNotTakenForTheStartOfTheNext(String refused) {
+    recover("--dry-run --snapshot FILE " + refused + " gone/key").assertExitCode(3);
   }
 
   @Test
