@@ -182,6 +182,15 @@ final class ForgedCopyIT {
   }
 
   @Test
+  void unsortedRecordsDontHideASecondSealKey() throws Exception {
+    Result refused =
+        restore(forge(CLUSTER_ID, NODE_ADDRESSES, Edit.REPLAY_ROOT_KEY, MOUNTS_OUT_OF_ORDER));
+
+    assertThat(refused.exitCode()).as(refused.err()).isNotZero();
+    assertProductionIsUnharmed();
+  }
+
+  @Test
   void clusterIdAndAddressesDontMakeARestoreSilent() throws Exception {
     String forged = forge(CLUSTER_ID, NODE_ADDRESSES);
 
