@@ -14,9 +14,8 @@ public final class BestEffortChecks {
   private final List<String> skipReasons = new ArrayList<>();
 
   /**
-   * Runs an optional check, and returns its result. If the check fails, this records the reason and
-   * returns nothing. Only Ctrl-C and a refusal to rewrite a snapshot with unknown content are
-   * thrown.
+   * If the check fails, this records the reason and returns nothing. Only Ctrl-C and a refusal to
+   * rewrite a snapshot with unknown content are thrown.
    */
   public <T> Optional<T> runOrSkip(Task<T> check)
       throws UnknownContentCheck.Refusal, InterruptedException {
@@ -27,10 +26,7 @@ public final class BestEffortChecks {
     }
   }
 
-  /**
-   * Runs an optional check on the snapshot to restore, as {@link #runOrSkip} does, but also throws
-   * if the check finds that the archive is damaged or was tampered with.
-   */
+  /** Like {@link #runOrSkip}, but also throws if the archive is damaged or was tampered with. */
   public <T> Optional<T> attemptOnSnapshot(Task<T> check) throws IOException, InterruptedException {
     try {
       return Optional.of(check.run());
@@ -62,7 +58,7 @@ public final class BestEffortChecks {
     skipReasons.add(reason);
   }
 
-  /** Returns the reason for the first skipped check. Later failures usually have the same cause. */
+  /** Only the first reason matters, because later failures usually have the same cause. */
   public Optional<String> firstSkipReason() {
     return skipReasons.stream().findFirst();
   }

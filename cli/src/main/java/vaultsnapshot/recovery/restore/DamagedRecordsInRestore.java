@@ -130,10 +130,7 @@ public record DamagedRecordsInRestore(
         plainRestore.keepsRecoveryKeys());
   }
 
-  /**
-   * Returns the result without its failures for policies whose records were damaged in the
-   * snapshot. The plan listed that damage, and the user accepted it.
-   */
+  /** Drops the failures of damaged policies, because the user accepted that damage in the plan. */
   public RestoreResult withoutAcceptedFailures(RestoreResult result) {
     Set<String> paths =
         snapshotDamage().records().stream().map(DamagedRecord::path).collect(Collectors.toSet());

@@ -20,10 +20,7 @@ import vaultsnapshot.vault.DataApi;
 final class DeclarationsReader {
   private DeclarationsReader() {}
 
-  /**
-   * Reads the audit devices and plugins that the configuration file declares, from a fresh snapshot
-   * if there is one, or else through the API. Returns nothing if the API denies the token.
-   */
+  /** Returns nothing if there is no fresh snapshot, and the API denies the token. */
   static Optional<ConfigFileDeclarations> read(
       DataApi api, TargetCluster target, Optional<OpenSnapshot> freshSnapshot)
       throws IOException, InterruptedException {
@@ -37,11 +34,7 @@ final class DeclarationsReader {
         () -> new ConfigFileDeclarations(readDeclaredAuditDevices(api), readDeclaredPlugins(api)));
   }
 
-  /**
-   * Returns the audit devices that the configuration file declares. This takes two endpoints: only
-   * the sanitized configuration shows which devices are declared, and only {@code sys/audit} shows
-   * their options.
-   */
+  /** Only the configuration shows which devices are declared, and only sys/audit their options. */
   private static List<JsonObject> readDeclaredAuditDevices(DataApi api)
       throws IOException, InterruptedException {
     List<JsonObject> declared =

@@ -8,7 +8,6 @@ import vaultsnapshot.recovery.snapshot.origin.Provenance;
  * The decrypted snapshots that are available for planning a restore. Restoring a snapshot unchanged
  * needs no keys, so either one can be missing.
  *
- * @param toRestore the snapshot to restore
  * @param currentOfTarget a fresh snapshot of the target cluster
  * @param provenance whose the snapshot is; empty unless both are decrypted
  * @param skipReason the reason why a snapshot that the plan could use is missing or wasn't checked

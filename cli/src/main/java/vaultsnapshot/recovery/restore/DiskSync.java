@@ -19,11 +19,7 @@ public final class DiskSync {
 
   private DiskSync() {}
 
-  /**
-   * Syncs a file, and then tries its directory.
-   *
-   * @throws IOException if the disk reports that it couldn't store the file, or Ctrl-C interrupts
-   */
+  /** Fails only if the disk reports that it couldn't store the file, or if Ctrl-C interrupts. */
   public static void syncFile(Path file) throws IOException {
     try {
       force(file, StandardOpenOption.WRITE);

@@ -30,10 +30,7 @@ public record Node(String id, String raftAddress, URI address, boolean sharesAdd
         .toList();
   }
 
-  /**
-   * Returns the node's host name. It normally comes from the Raft address, which, unlike the API
-   * address, is never shared between nodes.
-   */
+  /** Prefers the host of the Raft address, which nodes never share, unlike the API address. */
   public String host() {
     String host = raftAddress.replaceFirst(":\\d+$", "");
     // A single node often keeps 127.0.0.1 from an example configuration as its Raft address. That

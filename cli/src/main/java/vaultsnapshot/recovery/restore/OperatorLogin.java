@@ -36,11 +36,6 @@ public record OperatorLogin(
     boolean invalidatesOperatorToken,
     Optional<List<String>> loginMethods) {
 
-  /**
-   * Works out which tokens and unseal or recovery keys will work after the restore.
-   *
-   * @param token the result of looking up the CLI's own token; empty if the lookup was refused
-   */
   static OperatorLogin of(
       ClusterComparison comparison,
       RestorePayload payload,
@@ -98,10 +93,7 @@ public record OperatorLogin(
     return operatorAccessor.equals(Optional.of(token.accessor()));
   }
 
-  /**
-   * Returns whether the cluster has recovery keys, according to {@code core/recovery-config}, which
-   * isn't encrypted.
-   */
+  /** Reads {@code core/recovery-config}, which isn't encrypted. */
   private static boolean hasRecoveryKeys(OpenSnapshot cluster) {
     byte[] settings = cluster.coreEntries().getOrDefault("core/recovery-config", new byte[0]);
     long shares =

@@ -72,25 +72,15 @@ public record PlainPayload(
   }
 
   private PlainPayload withConflictRemoval(
-      ConfigFileDeclarations.ConflictRemoval conflictRemoval, boolean keepsKeys)
-      throws IOException {
-    if (conflictRemoval.archive().isEmpty()) {
+      ConfigFileDeclarations.ConflictRemoval removal, boolean keepsKeys) throws IOException {
+    RewriteReport removals = removal.report();
+    if (removal.archive().isEmpty()) {
       return new PlainPayload(
-          incomingSnapshot,
-          archiveOpener,
-          sizeBytes,
-          conflictRemoval.report(),
-          keepsKeys,
-          unsealKeys);
+          incomingSnapshot, archiveOpener, sizeBytes, removals, keepsKeys, unsealKeys);
     }
-    RewrittenArchive archive = conflictRemoval.archive().get();
+    RewrittenArchive archive = removal.archive().get();
     return new PlainPayload(
-        incomingSnapshot,
-        archive::open,
-        archive.sizeBytes(),
-        conflictRemoval.report(),
-        keepsKeys,
-        unsealKeys);
+        incomingSnapshot, archive::open, archive.sizeBytes(), removals, keepsKeys, unsealKeys);
   }
 
   @Override

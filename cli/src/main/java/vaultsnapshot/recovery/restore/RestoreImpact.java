@@ -41,11 +41,7 @@ public record RestoreImpact(
     boolean backupHasNewerVersion,
     Optional<String> skipReason) {
 
-  /**
-   * Runs the checks that are possible with the decrypted snapshots in {@code decrypted}.
-   *
-   * @param takenAt when the snapshot was taken, if that is known without decrypting it
-   */
+  /** Runs the possible checks. {@code takenAt} is empty if only decryption could reveal it. */
   public static RestoreImpact of(
       DataApi api,
       ClusterComparison comparison,
@@ -140,15 +136,11 @@ public record RestoreImpact(
             declarations.get(), snapshot.get(), decrypted.currentOfTarget(), checks));
   }
 
-  /** Returns whether the snapshot was compared with the cluster's current data. */
   public boolean isComparedWithTarget() {
     return consequences.filter(Consequences::isComparedWithTarget).isPresent();
   }
 
-  /**
-   * Returns whether the snapshot may conflict with the audit devices or plugins in the
-   * configuration file, which would keep every node from becoming active.
-   */
+  /** A conflict with the configuration file would keep every node from becoming active. */
   public boolean mayConflictWithDeclarations() {
     return !removesDeclarationConflicts
         && declarations.filter(ConfigFileDeclarations::isEmpty).isEmpty();

@@ -35,10 +35,7 @@ public enum RestoreMethod {
     return canUseSealKey.test(comparison.snapshotOrigin().seal()) ? REWRITTEN : PLAIN;
   }
 
-  /**
-   * Returns the method to use once the user has said whether the snapshot's cluster still runs. A
-   * copy is always rewritten, and otherwise this method stays.
-   */
+  /** Returns the method to use once the user has said whether the source cluster still runs. */
   public RestoreMethod rewrittenIfCopy(SourceClusterState sourceState) {
     // Rewriting removes the leases. A copy that had them would revoke them, and so delete the
     // source cluster's database users.

@@ -19,10 +19,6 @@ public record RestoreResult(
     PauseState pauseState,
     MountCheck mountCheck,
     PolicyCheck policyCheck) {
-  /**
-   * Returns false if the checks after the restore found that clients may still be paused, or that a
-   * mount or policy doesn't work.
-   */
   public boolean isClusterUsable() {
     return !pauseState.mayBePaused()
         && mountCheck.errorsByMount().isEmpty()

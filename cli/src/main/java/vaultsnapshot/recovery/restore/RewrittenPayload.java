@@ -26,12 +26,7 @@ public record RewrittenPayload(
     Predicate<String> keptRecordFilter,
     RootTokens.KeptTokens rootTokens)
     implements RestorePayload {
-  /**
-   * Prepares a restore by rewriting a snapshot for the target cluster, without changing that
-   * cluster. {@link SnapshotRewriter} describes the other parameters.
-   *
-   * @param version the product and version of the server that wrote the snapshot
-   */
+  /** Changes no cluster. {@code version} is that of the server that wrote the snapshot. */
   public static RewrittenPayload prepare(
       OpenSnapshot snapshot,
       ServerVersion version,

@@ -87,18 +87,14 @@ public record ServerSettingsImpact(
       RootTokens.KeptTokens keptTokens, DecryptedSnapshots decrypted, BestEffortChecks checks)
       throws IOException, InterruptedException {
     List<TargetWarning> warnings = new ArrayList<>();
-    if (decrypted
-        .currentOfTarget()
-        .orElseThrow()
-        .keyring()
-        .sharesKeyWith(decrypted.toRestore().orElseThrow().keyring())) {
+    // A copy is always rewritten, which requires both snapshots.
+    OpenSnapshot target = decrypted.currentOfTarget().orElseThrow();
+    OpenSnapshot source = decrypted.toRestore().orElseThrow();
+    if (target.keyring().sharesKeyWith(source.keyring())) {
       warnings.add(new TargetWarning.TargetHadSourceKeyring());
     }
-    Seal sourceSeal = decrypted.toRestore().orElseThrow().sealKeys().rootKeySeal();
-    if (checks
-        .runOrSkip(() ->
-            decrypted.currentOfTarget().orElseThrow().sealKeys().canDecryptMessageOf(sourceSeal))
-        .orElse(false)) {
+    Seal sourceSeal = source.sealKeys().rootKeySeal();
+    if (checks.runOrSkip(() -> target.sealKeys().canDecryptMessageOf(sourceSeal)).orElse(false)) {
       warnings.add(new TargetWarning.SharedSealKey());
     }
     if (keptTokens.sharesOperatorToken()) {

@@ -24,7 +24,6 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
  * The tokens and auth methods of a snapshot that work once it is restored.
  *
  * @param snapshot the snapshot, if it is decrypted
- * @param takenAt when the snapshot was taken, if known
  * @param expiringLeases the snapshot's tokens and leases that expire as soon as they are restored
  */
 record SnapshotCredentials(
@@ -34,10 +33,7 @@ record SnapshotCredentials(
     Optional<Instant> takenAt,
     List<Lease> expiringLeases) {
 
-  /**
-   * Returns whether a token of the target cluster is also valid in the snapshot, as far as is
-   * known.
-   */
+  /** Judges a token of the target cluster, as far as the known facts allow. */
   boolean isValidAfterRestore(TokenStatus token) throws IOException {
     if (isCopy() || sourceRelation == SourceRelation.OTHER_CLUSTER) {
       return false;

@@ -51,10 +51,7 @@ public final class PlanMacs {
     return new PlanMacs(("vault-snapshot saved plan " + request).getBytes(UTF_8));
   }
 
-  /**
-   * Returns MACs whose key is derived with another label, which separates the formats of saved
-   * plans. A key that wasn't derived from a keyring stays the same.
-   */
+  /** Each label separates a format of saved plans. A key that wasn't derived stays the same. */
   PlanMacs withKeyLabel(String label) {
     return new PlanMacs(keyByLabel, label);
   }

@@ -5,14 +5,8 @@ import vaultsnapshot.recovery.plan.ComparedPaths;
 import vaultsnapshot.recovery.plan.DroppedPaths;
 import vaultsnapshot.recovery.plan.Plan;
 
-/**
- * A freshly planned run that can be planned again with fewer changes, in order to limit it to a
- * saved plan.
- *
- * @param <R> the implementing type
- */
+/** A freshly planned run of type {@code R}, which can be planned again with fewer changes. */
 public interface Replannable<R> {
-  /** Returns the plan that the user reviews. */
   Plan plan();
 
   ComparedPaths comparedPaths();

@@ -16,21 +16,13 @@ import java.util.stream.Stream;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 
-/**
- * A {@code vault} or {@code bao} program on this machine.
- *
- * @param program the absolute path of the binary
- */
+/** A {@code vault} or {@code bao} binary on this machine, by its absolute path. */
 public record InstalledServer(Path program, ServerVersion version) {
   private static final Pattern VERSION = Pattern.compile("(OpenBao|Vault) v(\\d[^ ,\\n]*)");
 
   /**
-   * Finds a {@code vault} or {@code bao} binary that can load a snapshot. It prefers the product
-   * that wrote the snapshot.
-   *
-   * @param searchPath the value of the environment variable {@code PATH}
-   * @param snapshotVersion the product and version of the server that wrote the snapshot
-   * @throws ExplainedException if no suitable binary is installed. The message says what to install
+   * Finds a binary on {@code PATH} that can load a snapshot. It prefers the product that wrote the
+   * snapshot, and accepts any version of the other one.
    */
   public static InstalledServer find(String searchPath, ServerVersion snapshotVersion)
       throws IOException, InterruptedException {
@@ -40,14 +32,14 @@ public record InstalledServer(Path program, ServerVersion version) {
               .formatted(snapshotVersion));
     }
     List<InstalledServer> installedServers = findAll(searchPath);
+    Comparator<InstalledServer> sameProductFirst =
+        Comparator.comparing(server -> server.version.isOpenBao() != snapshotVersion.isOpenBao());
     Optional<InstalledServer> usableServer =
         installedServers.stream()
             // Skip Vault Enterprise, which needs a license to start.
-            .filter(server ->
-                !server.version.isEnterprise() && !server.version.isOlderThan(snapshotVersion))
-            .min(
-                Comparator.comparing(
-                    server -> server.version.isOpenBao() != snapshotVersion.isOpenBao()));
+            .filter(server -> !server.version.isEnterprise())
+            .filter(server -> !server.version.isOlderThan(snapshotVersion))
+            .min(sameProductFirst);
     if (usableServer.isPresent()) {
       return usableServer.get();
     }
@@ -83,7 +75,6 @@ public record InstalledServer(Path program, ServerVersion version) {
     return servers;
   }
 
-  /** Returns the first program with this name in the directories of {@code PATH}. */
   public static Optional<Path> findProgram(String searchPath, String name) {
     return Stream.of(searchPath.split(":"))
         .map(directory -> Path.of(directory).resolve(name).toAbsolutePath())
@@ -91,9 +82,7 @@ public record InstalledServer(Path program, ServerVersion version) {
         .findFirst();
   }
 
-  /**
-   * Runs the program's {@code version} command. Returns nothing if it is neither Vault nor OpenBao.
-   */
+  /** Runs the program, and returns nothing if it is neither Vault nor OpenBao. */
   private static Optional<InstalledServer> identify(Path program)
       throws IOException, InterruptedException {
     ProcessBuilder builder =

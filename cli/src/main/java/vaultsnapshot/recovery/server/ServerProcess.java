@@ -43,10 +43,7 @@ final class ServerProcess implements AutoCloseable {
   private static final int MAX_LOG_LINES = 5;
   private static final int CLOSE_TIMEOUT_SECONDS = 20;
 
-  /**
-   * How long to wait for an interrupt before reporting that the server has failed. On a terminal,
-   * Ctrl-C also ends the server, often before it interrupts the CLI.
-   */
+  /** On a terminal, Ctrl-C also ends the server, often before it interrupts the CLI. */
   private static final Duration INTERRUPT_DELAY = Duration.ofSeconds(3);
 
   private final Process watchdog;
@@ -58,11 +55,7 @@ final class ServerProcess implements AutoCloseable {
     this.logReader = Thread.ofPlatform().daemon().name("server-log").start(this::readLog);
   }
 
-  /**
-   * Starts a server.
-   *
-   * @param directory the server's directory, which must not exist yet
-   */
+  /** The directory must not exist yet. */
   static ServerProcess start(Path program, Path directory, JsonObject configuration)
       throws IOException {
     ProcessBuilder builder =
@@ -92,16 +85,11 @@ final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /** Returns the last lines of the log. */
   String lastLogLines() {
     return String.join("\n", lastLogLines);
   }
 
-  /**
-   * Throws an exception if the server has ended.
-   *
-   * @throws InterruptedException if it ended because of Ctrl-C
-   */
+  /** The watchdog closes its own output, so the log ends exactly when the server does. */
   void requireRunning() throws ExplainedException, InterruptedException {
     if (!logReader.isAlive()) {
       Thread.sleep(INTERRUPT_DELAY);
@@ -110,7 +98,6 @@ final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /** Waits until the server ends. */
   void awaitExit() throws InterruptedException {
     logReader.join();
   }

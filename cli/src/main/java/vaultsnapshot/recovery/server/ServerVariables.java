@@ -8,10 +8,7 @@ import java.util.regex.Pattern;
 
 /** The environment variables that make {@code vault} and {@code bao} use a temporary server. */
 public final class ServerVariables {
-  /**
-   * Matches all environment variables of {@code vault} and {@code bao}, except those that only
-   * format the output.
-   */
+  /** Matches all variables of {@code vault} and {@code bao}, except those that format output. */
   private static final Pattern CONNECTION_VARIABLE =
       Pattern.compile("(VAULT|BAO)_(?!(FORMAT|DETAILED|CLI_NO_COLOR)$).*");
 
@@ -25,10 +22,7 @@ public final class ServerVariables {
             "VAULT_ADDR", address, "VAULT_TOKEN", token, "BAO_ADDR", address, "BAO_TOKEN", token);
   }
 
-  /**
-   * Returns the user's environment, with the Vault connection variables replaced by those of the
-   * temporary server.
-   */
+  /** Returns a copy in which the temporary server's variables replace the user's. */
   public Map<String, String> applyTo(Map<String, String> userEnvironment) {
     Map<String, String> environment = new HashMap<>(userEnvironment);
     environment.keySet().removeIf(name -> CONNECTION_VARIABLE.matcher(name).matches());
@@ -43,9 +37,6 @@ public final class ServerVariables {
     return environment;
   }
 
-  /**
-   * Returns the shell commands that point {@code vault} and {@code bao} at the temporary server.
-   */
   public String exportCommands(Map<String, String> userEnvironment) {
     Set<String> namesToUnset = new TreeSet<>(Set.of("VAULT_NAMESPACE", "BAO_NAMESPACE"));
     userEnvironment.keySet().stream()

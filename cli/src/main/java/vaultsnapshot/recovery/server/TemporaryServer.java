@@ -55,16 +55,12 @@ import vaultsnapshot.vault.VaultVariables;
 public final class TemporaryServer implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
-  /**
-   * The free disk space that loading a snapshot requires, as a multiple of the snapshot's size.
-   * OpenBao 2.7 needs 3.2 times that size.
-   */
+  /** OpenBao 2.7 needs 3.2 times a snapshot's size in free disk space to load it. */
   private static final double DISK_SPACE_FACTOR = 3.5;
 
   private static final int MAX_ENTRY_BYTES = 256 << 20;
 
   private final Path directory;
-
   private final ServerProcess process;
   private final InitialKeys keys;
   private final VaultSession session;
@@ -72,17 +68,12 @@ public final class TemporaryServer implements AutoCloseable {
   private TemporaryServer(
       Path directory, ServerProcess process, InitialKeys keys, VaultSession session) {
     this.directory = directory;
-
     this.process = process;
     this.keys = keys;
     this.session = session;
   }
 
-  /**
-   * Starts an empty server.
-   *
-   * @param directory the parent of the server's data directory
-   */
+  /** Starts an empty server in a new subdirectory of the given one. */
   public static TemporaryServer start(InstalledServer server, Path directory)
       throws IOException, InterruptedException {
     List<Integer> ports = findFreePorts();
@@ -174,12 +165,7 @@ public final class TemporaryServer implements AutoCloseable {
     }
   }
 
-  /**
-   * Loads a snapshot without the parts that could contact external systems, and returns a report of
-   * what was left out.
-   *
-   * @param version the product and version of the server that took the snapshot
-   */
+  /** Loads a snapshot that was taken by {@code version}, and reports what was left out. */
   public RewriteReport load(OpenSnapshot snapshot, ServerVersion version, Instant deadline)
       throws IOException, InterruptedException {
     VaultSession cluster = session.withDeadline(deadline);
@@ -245,12 +231,10 @@ public final class TemporaryServer implements AutoCloseable {
     return session.node().address();
   }
 
-  /** Returns the temporary server's own root token. */
   public Secret rootToken() {
     return keys.rootToken();
   }
 
-  /** Returns whether the server binary includes the web UI. */
   public boolean hasWebUi(Instant deadline) throws IOException, InterruptedException {
     return session.vault().withDeadline(deadline).hasWebUi(address());
   }

@@ -28,10 +28,7 @@ public final class DeletionTimes {
     minutes.set(0, BIT_COUNT);
   }
 
-  /**
-   * Adds all times of a snapshot whose check has ended. A check needs them if it skips the records
-   * that are identical in that snapshot.
-   */
+  /** Copies another snapshot's times, for a scan that skips the records that both share. */
   public synchronized void addAll(DeletionTimes other) {
     if (other.isComplete) {
       minutes.or(other.minutes);
@@ -45,7 +42,10 @@ public final class DeletionTimes {
     isComplete = true;
   }
 
-  /** Returns whether a secret may have expired after {@code from}, and by {@code to}. */
+  /**
+   * Returns whether a secret may have been deleted or expired after {@code from}, and by {@code
+   * to}.
+   */
   public synchronized boolean mayHaveAnyBetween(Instant from, Instant to) {
     if (!isComplete) {
       return true;

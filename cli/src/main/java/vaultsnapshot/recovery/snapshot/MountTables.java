@@ -33,10 +33,7 @@ public record MountTables(OpenSnapshot snapshot, String storagePrefix) {
     return mounts;
   }
 
-  /**
-   * Returns whether each mount table is stored as a single entry, as Vault does, instead of one
-   * entry per mount.
-   */
+  /** Vault's format has one entry for each table, instead of one for each mount. */
   public boolean areSingleEntries() {
     return areSingleEntries(snapshot.coreEntries().keySet());
   }

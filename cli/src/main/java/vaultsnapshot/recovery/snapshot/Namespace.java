@@ -34,10 +34,7 @@ public final class Namespace {
 
   public static final String CHILD_RECORDS_PREFIX = "core/namespaces/";
 
-  /**
-   * The storage prefix of OpenBao's workflows within a namespace. It is outside {@code sys/},
-   * although the workflows' API paths are under {@code sys/}.
-   */
+  /** OpenBao stores workflows outside {@code sys/}, although their API paths are under it. */
   public static final String WORKFLOWS_PREFIX = "workflows/";
 
   private final OpenSnapshot snapshot;
@@ -58,13 +55,6 @@ public final class Namespace {
                 .toList();
   }
 
-  /**
-   * Finds a namespace in a snapshot.
-   *
-   * @param path the namespace's path without a trailing slash; empty for the root namespace
-   * @throws IOException if the snapshot doesn't have the namespace, or the namespace has its own
-   *     unseal keys
-   */
   static Namespace find(OpenSnapshot snapshot, String path) throws IOException {
     if (path.isEmpty()) {
       return new Namespace(snapshot, "", "");
@@ -111,10 +101,7 @@ public final class Namespace {
     return lockedPaths;
   }
 
-  /**
-   * Returns whether a namespace's record shows that its API is locked. OpenBao stores no flag for
-   * that, only the key that unlocks the namespace.
-   */
+  /** OpenBao stores no flag for an API lock, only the key that unlocks the namespace. */
   public static boolean isLocked(JsonObject namespaceRecord) {
     return !Json.text(namespaceRecord, "unlock_key").orElse("").isEmpty();
   }
@@ -125,15 +112,11 @@ public final class Namespace {
         || hasLostSeparateKeyring(snapshot, prefix);
   }
 
-  /**
-   * Detects a half-deleted namespace that had its own keyring: OpenBao deletes the keyring before
-   * the records that it encrypts.
-   */
+  /** In a namespace that it deletes, OpenBao removes the keyring before the encrypted records. */
   private static boolean hasLostSeparateKeyring(OpenSnapshot snapshot, String prefix) {
     for (String key : snapshot.coreKeysUnder(prefix + "core/mounts")) {
-      if (snapshot
-          .keyring()
-          .canDecrypt(key, Objects.requireNonNull(snapshot.coreEntries().get(key)))) {
+      byte[] value = Objects.requireNonNull(snapshot.coreEntries().get(key));
+      if (snapshot.keyring().canDecrypt(key, value)) {
         return false;
       }
     }
@@ -141,18 +124,10 @@ public final class Namespace {
         .anyMatch(key -> (key + "/").endsWith("core/" + prefix) && isBeingDeleted(snapshot, key));
   }
 
-  /**
-   * Returns whether a namespace is being deleted, which OpenBao marks as tainted.
-   *
-   * @param key the storage key of the namespace's record, under its parent's {@link
-   *     #CHILD_RECORDS_PREFIX} prefix
-   */
+  /** Takes the key of the namespace's record under its parent's {@link #CHILD_RECORDS_PREFIX}. */
   public static boolean isBeingDeleted(OpenSnapshot snapshot, String key) {
     try {
-      return snapshot
-          .coreJson(key)
-          .flatMap(namespaceRecord -> Json.flag(namespaceRecord, "tainted"))
-          .orElse(false);
+      return snapshot.coreJson(key).flatMap(json -> Json.flag(json, "tainted")).orElse(false);
     } catch (IOException unreadable) {
       return false;
     }
@@ -170,7 +145,6 @@ public final class Namespace {
     return mounts;
   }
 
-  /** Returns the paths of the mounts that users enabled. */
   public List<String> printableUserMountPaths() {
     return mounts.stream()
         .filter(Mount::isUserMounted)
@@ -180,7 +154,6 @@ public final class Namespace {
         .toList();
   }
 
-  /** Returns the mount that {@code path} belongs to. */
   public Optional<Mount> mountOf(String path) {
     return mounts.stream()
         .filter(mount -> path.startsWith(mount.path()))
@@ -208,7 +181,6 @@ public final class Namespace {
     return storagePrefix;
   }
 
-  /** Returns the full storage prefix of a mount's entries. */
   public String storagePrefixOf(Mount mount) {
     return storagePrefix + mount.storagePrefix();
   }
@@ -218,10 +190,6 @@ public final class Namespace {
     return readJsonEntries(storagePrefixOf(mount), keyFilter);
   }
 
-  /**
-   * Throws if the mount was being disabled or moved when the snapshot was taken. See {@link
-   * #incompleteMountMessage}.
-   */
   public void requireComplete(Mount mount) throws MissingFromSnapshotException {
     Optional<String> reason = incompleteMountMessage(mount);
     if (reason.isPresent()) {
@@ -244,10 +212,7 @@ public final class Namespace {
             .formatted(Printable.escapeLine(new NamespacedMount(path, mount).pathText())));
   }
 
-  /**
-   * Returns whether another namespace lists the same mount. OpenBao lists a mount in both
-   * namespaces while it moves the mount's entries from one to the other.
-   */
+  /** OpenBao lists a mount in both namespaces while it moves its entries between them. */
   private boolean isAlsoInAnotherNamespace(Mount mount) {
     String uuidSuffix = "/" + mount.uuid();
     return snapshot.coreEntries().keySet().stream()
@@ -260,10 +225,8 @@ public final class Namespace {
     String prefix = storagePrefixOf(mount);
     try (EntryReader reader = openSnapshotReader()) {
       while (reader.next(prefix)) {
-        if (!mount
-            .initialKeysPattern()
-            .matcher(reader.key().substring(prefix.length()))
-            .matches()) {
+        String relativeKey = reader.key().substring(prefix.length());
+        if (!mount.initialKeysPattern().matcher(relativeKey).matches()) {
           return false;
         }
       }
@@ -271,7 +234,6 @@ public final class Namespace {
     return true;
   }
 
-  /** Returns the namespace's ACL policies by name. */
   public Map<String, JsonObject> readPolicies() throws IOException {
     return readJsonEntries(storagePrefix + "sys/policy/", Pattern.compile(".+"));
   }
@@ -282,7 +244,6 @@ public final class Namespace {
         storagePrefix + "sys/policy/", name -> names.contains(new PolicyName(name)));
   }
 
-  /** Returns OpenBao's workflows by their names. */
   public Map<String, JsonObject> readWorkflows() throws IOException {
     return readJsonEntries(storagePrefix + WORKFLOWS_PREFIX, Pattern.compile("(?s).+"));
   }

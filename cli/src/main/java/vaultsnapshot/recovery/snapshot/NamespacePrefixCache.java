@@ -6,19 +6,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Caches the storage prefixes of a snapshot's namespaces, because every lookup would otherwise
- * decrypt all namespace records.
- */
+/** Without this cache, every lookup of a namespace would decrypt all namespace records. */
 public final class NamespacePrefixCache {
   private @Nullable Map<String, String> cachedPrefixes;
 
   private record NamespaceRecord(String uuid, String path) {}
 
-  /**
-   * Returns the storage prefix of each namespace, by its path with a trailing slash. Leaves out the
-   * root namespace, and the descendants of a namespace with its own unseal keys.
-   */
   synchronized Map<String, String> prefixesByPath(OpenSnapshot snapshot) throws IOException {
     if (cachedPrefixes == null) {
       Map<String, String> prefixes = new TreeMap<>();

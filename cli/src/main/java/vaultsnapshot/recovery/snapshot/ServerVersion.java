@@ -8,39 +8,22 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * The product and version of a server.
- *
- * @param number the version number, such as {@code 2.7.2}; empty before Vault 1.9, which stored
- *     none
- */
+/** The product and version of a server. Before Vault 1.9, servers stored no version number. */
 public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
-  /**
-   * A storage key that identifies OpenBao, which writes it since 2.3. Vault's equivalent is {@code
-   * core/master}.
-   */
+  /** OpenBao writes this entry since 2.3. Vault's equivalent is {@code core/master}. */
   private static final String OPENBAO_ROOT_KEY_ENTRY = "core/root-key";
 
   private static final String VERSIONS_PREFIX = "core/versions/";
 
-  /**
-   * A storage key that tells Vault 2.0 from OpenBao 2.0. Vault 2.0 writes it unless autopilot is
-   * disabled, and OpenBao never does.
-   */
+  /** Vault 2.0 writes this entry unless autopilot is disabled, and OpenBao never does. */
   private static final String VAULT_AUTOPILOT_ENTRY = "core/raft/autopilot/state";
 
-  /**
-   * The storage key of a policy that is built into Vault 2.0. Its presence tells Vault 2.0 from
-   * OpenBao 2.0.
-   */
+  /** This policy is built into Vault 2.0, so its presence tells Vault 2.0 from OpenBao 2.0. */
   public static final String VAULT_POLICY_ENTRY = "sys/policy/default-ceiling";
 
   private record VersionRecord(@SerializedName("TimestampInstalled") Instant time) {}
 
-  /**
-   * Returns the product, and the version that was installed most recently, according to the
-   * snapshot's version history.
-   */
+  /** Returns the version that was installed most recently, according to the snapshot. */
   public static ServerVersion of(OpenSnapshot snapshot) throws IOException {
     Instant latestInstallTime = Instant.MIN;
     Optional<Version> number = Optional.empty();
@@ -54,10 +37,6 @@ public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
     return new ServerVersion(isOpenBao(snapshot.coreEntries().keySet()), number);
   }
 
-  /**
-   * Returns the newest version that a cluster ever ran, judging by its storage keys in {@code
-   * core/}.
-   */
   public static ServerVersion highestEverRun(Set<String> coreKeys) {
     return new ServerVersion(
         isOpenBao(coreKeys),
@@ -67,9 +46,7 @@ public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
             .max(Comparator.naturalOrder()));
   }
 
-  /**
-   * Detects OpenBao from the storage keys in {@code core/}, and from {@link #VAULT_POLICY_ENTRY}.
-   */
+  /** Takes the storage keys in {@code core/}, plus {@link #VAULT_POLICY_ENTRY} if it exists. */
   public static boolean isOpenBao(Set<String> coreKeys) {
     return hasOpenBaoLayout(coreKeys) || isOpenBaoVersion2Point0(coreKeys);
   }
@@ -78,10 +55,7 @@ public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
     return coreKeys.contains(OPENBAO_ROOT_KEY_ENTRY) || !MountTables.areSingleEntries(coreKeys);
   }
 
-  /**
-   * Detects OpenBao 2.0, which uses Vault 1.14's storage format: the version is 2.0, but the
-   * entries that Vault 2.0 writes are missing.
-   */
+  /** OpenBao 2.0 uses Vault 1.14's storage format, so it lacks the entries of Vault 2.0. */
   public static boolean isOpenBaoVersion2Point0(Set<String> coreKeys) {
     return !hasOpenBaoLayout(coreKeys)
         && !coreKeys.contains(VAULT_AUTOPILOT_ENTRY)
@@ -89,10 +63,7 @@ public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
         && coreKeys.stream().anyMatch(key -> key.startsWith(VERSIONS_PREFIX + "2.0."));
   }
 
-  /**
-   * Returns the same product with the version that a server reported, or this version if the string
-   * isn't a version number.
-   */
+  /** Replaces the number, unless the string isn't a version number. */
   public ServerVersion withReportedVersion(String version) {
     if (!version.matches("\\d+(\\.\\d+)+([-+].+)?")) {
       return this;
@@ -100,10 +71,7 @@ public record ServerVersion(boolean isOpenBao, Optional<Version> number) {
     return new ServerVersion(isOpenBao, Optional.of(Version.parse(version)));
   }
 
-  /**
-   * Returns whether this is an older version of the same product, which may be unable to read the
-   * other version's data.
-   */
+  /** An older version may be unable to read newer data. Returns false for different products. */
   public boolean isOlderThan(ServerVersion other) {
     // A missing number counts as oldest, because only servers before Vault 1.9 store none.
     return other.isOpenBao == isOpenBao

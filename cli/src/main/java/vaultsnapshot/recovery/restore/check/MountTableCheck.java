@@ -19,11 +19,7 @@ import vaultsnapshot.vault.DataApi;
 final class MountTableCheck {
   private static final long DEFAULT_LIMIT_BYTES = 1 << 20;
 
-  /**
-   * The fraction of the entry size limit that the mount table may use without a warning. The margin
-   * is needed because Vault adds its own mounts and fields to the table, and compresses it
-   * differently.
-   */
+  /** Leaves a margin, because Vault adds mounts and fields, and compresses differently. */
   private static final double SAFE_FRACTION = 0.9;
 
   private MountTableCheck() {}
@@ -37,10 +33,8 @@ final class MountTableCheck {
     }
     MountTableSize tableSize =
         switch (incoming) {
-          case IncomingSnapshot.Unchanged unchangedSnapshot ->
-              unchangedSnapshot.mountTableSizeReader().run();
-          case IncomingSnapshot.MadeForTarget rewrittenSnapshot ->
-              rewrittenSnapshot.mountTableSize();
+          case IncomingSnapshot.Unchanged unchanged -> unchanged.mountTableSizeReader().run();
+          case IncomingSnapshot.MadeForTarget rewritten -> rewritten.mountTableSize();
         };
     Optional<Long> limit = readMaxEntrySize(cluster);
     if (tableSize.bytes() <= SAFE_FRACTION * limit.orElse(DEFAULT_LIMIT_BYTES)) {
@@ -56,10 +50,7 @@ final class MountTableCheck {
     return Optional.of(new TargetWarning.LargeMountTable(tableSize.bytes(), limit));
   }
 
-  /**
-   * Reads Raft's {@code max_entry_size}. Returns nothing if the token can't read the configuration,
-   * or Vault doesn't show the setting.
-   */
+  /** Returns nothing if the token can't read the configuration, or Vault doesn't show the limit. */
   private static Optional<Long> readMaxEntrySize(VaultSession cluster) throws InterruptedException {
     JsonObject configuration;
     try {

@@ -15,10 +15,7 @@ import vaultsnapshot.vault.StatusApi;
 public final class NodeVersionCheck {
   private NodeVersionCheck() {}
 
-  /**
-   * Compares the versions that the nodes have reported to the active node. Asking it also works
-   * through a tunnel or a load balancer.
-   */
+  /** Asks only the active node, so that this also works through a tunnel or a load balancer. */
   public static Optional<TargetWarning> run(VaultSession cluster, TargetCluster target)
       throws InterruptedException {
     if (target.standbyAddresses().isEmpty()) {

@@ -5,12 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 
-/** A risk that {@link TargetCheck} has found. The restore can still work, so it goes on. */
+/** A risk that was found while planning. The restore can still work, so it goes on. */
 public sealed interface TargetWarning {
-  /**
-   * The snapshot is from a newer version than the server. Neither product supports such a
-   * downgrade.
-   */
+  /** The snapshot is from a newer version, and neither product supports such a downgrade. */
   record NewerSnapshot(ServerVersion snapshotVersion, ServerVersion serverVersion)
       implements TargetWarning {}
 
@@ -20,17 +17,10 @@ public sealed interface TargetWarning {
   /** The target runs a newer version than any that the CLI was tested with. */
   record UntestedServer(ServerVersion serverVersion) implements TargetWarning {}
 
-  /**
-   * The target's version is tested, but the snapshot comes from a newer version than any tested
-   * one.
-   */
+  /** The target's version is tested, but the snapshot's is newer than any tested one. */
   record UntestedSnapshot(ServerVersion snapshotVersion) implements TargetWarning {}
 
-  /**
-   * The mount table may exceed Vault's {@code max_entry_size}.
-   *
-   * @param limitBytes the configured {@code max_entry_size}; empty if the CLI couldn't read it
-   */
+  /** The mount table may exceed {@code max_entry_size}. The limit is empty if it is unreadable. */
   record LargeMountTable(int bytes, Optional<Long> limitBytes) implements TargetWarning {}
 
   /**
@@ -41,26 +31,17 @@ public sealed interface TargetWarning {
    */
   record OldKeyVersion(String keyId, String reason) implements TargetWarning {}
 
-  /**
-   * The upload may take longer than the listener's {@code http_read_timeout}.
-   *
-   * @param timeout the configured {@code http_read_timeout}; empty if the CLI couldn't read it
-   */
+  /** The upload may exceed {@code http_read_timeout}. The timeout is empty if it is unreadable. */
   record SlowUpload(long bytes, Duration estimatedTime, Optional<Duration> timeout)
       implements TargetWarning {}
 
-  /** The upload speed couldn't be measured. */
   record UnmeasuredUpload(long bytes) implements TargetWarning {}
 
-  /** Returns whether the risk remains after a successful restore. */
   default boolean outlastsRestore() {
     return !(this instanceof SlowUpload || this instanceof UnmeasuredUpload);
   }
 
-  /**
-   * The restore changes which nodes vote: these nodes are non-voters either in the snapshot or in
-   * the running cluster, but not in both.
-   */
+  /** These nodes are non-voters in either the snapshot or the running cluster, but not in both. */
   record NonVotersDiffer(List<String> nodeIds) implements TargetWarning {}
 
   /** The cluster gets the snapshot's recovery keys, which may be retired ones. */
@@ -69,9 +50,7 @@ public sealed interface TargetWarning {
   /** The cluster loses these audit devices, because the snapshot doesn't have them. */
   record LostAuditDevices(List<String> devices) implements TargetWarning {}
 
-  /**
-   * The target of a copy has had its source's encryption keys, from a move or an earlier release.
-   */
+  /** A copy's target shares encryption keys with the source, from a move or an earlier release. */
   record TargetHadSourceKeyring() implements TargetWarning {}
 
   /** One seal key opens both a copy and its source. */

@@ -19,20 +19,12 @@ import vaultsnapshot.vault.DataApi;
 public final class UploadCheck {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
-  /**
-   * The fraction of the timeout that the upload may take without a warning. The margin is needed
-   * because the estimate is based on the fastest measured speed.
-   */
+  /** Leaves a margin, because the estimate is based on the fastest measured speed. */
   private static final double SAFE_FRACTION = 0.7;
 
   private UploadCheck() {}
 
-  /**
-   * Returns a warning if the upload may time out, or if its speed couldn't be measured.
-   *
-   * @param holdBackTime how long a pause may withhold the upload's last bytes, which adds to the
-   *     upload's time
-   */
+  /** The hold-back time is how long a pause may delay the upload's last bytes. */
   public static Optional<TargetWarning> run(
       VaultSession cluster, NetworkSpeed networkSpeed, Duration holdBackTime)
       throws InterruptedException {
@@ -51,10 +43,7 @@ public final class UploadCheck {
         new TargetWarning.SlowUpload(networkSpeed.snapshotBytes(), uploadTime, timeout));
   }
 
-  /**
-   * Returns the shortest {@code http_read_timeout} of all listeners, because a load balancer hides
-   * which listener it uses. Returns nothing if the configuration can't be read.
-   */
+  /** Takes the shortest of all listeners, because a load balancer hides which one it uses. */
   private static Optional<Duration> readTimeout(VaultSession cluster) throws InterruptedException {
     try {
       JsonObject configuration =

@@ -13,8 +13,7 @@ import vaultsnapshot.recovery.snapshot.leases.Lease;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * How a restore affects what it can't revert: external databases, existing ciphertexts and clients.
- * It contains no secrets.
+ * A restore's effects on access, clients and external systems. It contains no secrets.
  *
  * @param itemChanges the counts of the items that the restore reverts; empty if the snapshot wasn't
  *     compared with the target's current data. The other components then reflect only the snapshot
@@ -29,12 +28,7 @@ public record Consequences(
     SecretIdChanges secretIdChanges,
     boolean mayUnsealOtherClusters) {
 
-  /**
-   * Works out the consequences of restoring a snapshot.
-   *
-   * @param targetSnapshot a fresh snapshot of the target cluster to compare with; empty if it isn't
-   *     available, or if the snapshot comes from an unrelated cluster
-   */
+  /** The target's fresh snapshot is empty if it is unavailable, or the clusters are unrelated. */
   public static Consequences of(
       OpenSnapshot snapshot, Optional<OpenSnapshot> targetSnapshot, Instant now)
       throws IOException, InterruptedException {
@@ -73,11 +67,6 @@ public record Consequences(
         .toList();
   }
 
-  /**
-   * A change that the restore makes to an item that controls access, such as a policy or role.
-   *
-   * @param descriptions descriptions of what the restore does to the item, such as "will be
-   *     recreated"
-   */
+  /** A change to a policy, role or the like, with descriptions such as "will be recreated". */
   public record AccessRow(FullPath path, List<String> descriptions, AccessChange change) {}
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,10 +43,7 @@ record ExternallyUsedSecrets(
     Map<String, Password> passwords,
     Set<String> mountStoragePrefixes,
     Set<String> namespaces) {
-  /**
-   * Matches the timestamps among an item's credential fields. They are left out of the hash,
-   * because they can change while the password stays the same.
-   */
+  /** Timestamps are left out of the hash, because they can change while the password doesn't. */
   private static final Pattern TIMESTAMP_FIELD_PATTERN =
       Pattern.compile(".*(rotation|password_last_set)");
 
@@ -63,13 +61,7 @@ record ExternallyUsedSecrets(
       TreeMap<Long, String> versions,
       long oldestVersion) {}
 
-  /**
-   * The hash of a password that Vault stores for an external system.
-   *
-   * @param rotatedAt when Vault last rotated the password, if the item records that
-   * @param nextRotationAt when Vault will next rotate the password; empty if no rotation is
-   *     scheduled
-   */
+  /** A password for an external system. The times are empty if unknown or not scheduled. */
   record Password(
       String path, String hash, Optional<Instant> rotatedAt, Optional<Instant> nextRotationAt) {
     boolean needsRotation(Instant now) {
@@ -90,15 +82,11 @@ record ExternallyUsedSecrets(
     }
     // In auth methods and PKI engines, read only the storage keys that begin with "config". An auth
     // method's other credentials belong to clients, and a PKI engine has many certificates.
-    List<String> prefixes =
-        mounts.entrySet().stream()
-            .map(prefixAndMount ->
-                prefixAndMount.getKey()
-                    + (prefixAndMount.getValue().isAuthMethod()
-                            || prefixAndMount.getValue().type().equals("pki")
-                        ? "config"
-                        : ""))
-            .toList();
+    List<String> prefixes = new ArrayList<>();
+    mounts.forEach((prefix, mount) -> {
+      boolean readsOnlyConfig = mount.isAuthMethod() || mount.type().equals("pki");
+      prefixes.add(readsOnlyConfig ? prefix + "config" : prefix);
+    });
     ExternallyUsedSecrets secrets =
         new ExternallyUsedSecrets(
             new HashMap<>(),
@@ -136,15 +124,10 @@ record ExternallyUsedSecrets(
         || !parsedKey.type().fieldRules().credentialFields().isEmpty()) {
       ItemPart item = RecordReader.read(parsedKey, content.read(), takenAt).getFirst();
       if (parsedKey.type().holdsKeyMaterial() || mount.isSelfContained()) {
-        long minAvailableVersion =
-            Json.wholeNumber(item.fields(), "min_available_version").orElse(0L);
+        long minVersion = Json.wholeNumber(item.fields(), "min_available_version").orElse(0L);
+        TreeMap<Long, String> versions = versionFingerprintsOf(item);
         keys.put(
-            item.id(),
-            new StoredKey(
-                item.path(),
-                parsedKey,
-                versionFingerprintsOf(item),
-                Math.max(1, minAvailableVersion)));
+            item.id(), new StoredKey(item.path(), parsedKey, versions, Math.max(1, minVersion)));
       } else {
         passwords.put(item.id(), passwordOf(item));
       }
@@ -178,10 +161,7 @@ record ExternallyUsedSecrets(
     return new Password(item.path(), hashCredentials(item), lastRotation, nextRotation);
   }
 
-  /**
-   * Returns a timestamp field, or nothing if it is missing or has Go's zero time (in the year 1),
-   * which means "never".
-   */
+  /** Returns nothing for Go's zero time (in the year 1), which means "never". */
   private static Optional<Instant> timestampOf(ItemPart item, String field) {
     return Json.text(item.fields(), field).map(Instant::parse).filter(Instant.EPOCH::isBefore);
   }

@@ -26,27 +26,22 @@ public record ItemChanges(
 
   /** Counts the changes in a diff from the snapshot to the current data. */
   static ItemChanges of(SnapshotDiff diff) {
+    List<Change> compared =
+        diff.changes().stream().filter(change -> !isLockedNamespace(change)).toList();
+    List<Change> uncompared =
+        diff.changes().stream().filter(ItemChanges::isLockedNamespace).toList();
     return new ItemChanges(
-        count(diff, Change.Kind.ADDED),
-        count(diff, Change.Kind.CHANGED),
-        count(diff, Change.Kind.DELETED),
-        diff.changes().stream()
-            .filter(change -> !isLockedNamespace(change))
-            .mapToLong(change -> change.entries().orElse(0L))
-            .sum(),
-        diff.changes().stream()
-            .filter(change -> change.kind() != Change.Kind.DELETED && !isLockedNamespace(change))
-            .toList(),
-        diff.changes().stream()
-            .filter(ItemChanges::isLockedNamespace)
-            .map(Change::path)
-            .distinct()
-            .toList());
+        count(compared, Change.Kind.ADDED),
+        count(compared, Change.Kind.CHANGED),
+        count(compared, Change.Kind.DELETED),
+        compared.stream().mapToLong(change -> change.entries().orElse(0L)).sum(),
+        compared.stream().filter(change -> change.kind() != Change.Kind.DELETED).toList(),
+        uncompared.stream().map(Change::path).distinct().toList());
   }
 
-  private static long count(SnapshotDiff diff, Change.Kind kind) {
-    return diff.changes().stream()
-        .filter(change -> change.kind() == kind && !isLockedNamespace(change))
+  private static long count(List<Change> changes, Change.Kind kind) {
+    return changes.stream()
+        .filter(change -> change.kind() == kind)
         .mapToLong(change -> 1 + change.entries().orElse(0L))
         .sum();
   }

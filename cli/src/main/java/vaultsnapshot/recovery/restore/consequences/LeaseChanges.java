@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.edit.RootTokens;
 import vaultsnapshot.recovery.snapshot.leases.Lease;
@@ -36,7 +37,6 @@ public record LeaseChanges(
     List<Lease> revivedTokens,
     List<RootTokens.Token> revivedRootTokens) {
 
-  /** Returns the changes that are known from the snapshot alone, without the current data. */
   static LeaseChanges fromSnapshotAlone(OpenSnapshot snapshot, Instant now) throws IOException {
     Collection<Lease> allLeases = readLeasesById(snapshot).values();
     Set<Lease> expiringOnRestore = findExpiringOnRestore(snapshot, allLeases, now);
@@ -80,10 +80,7 @@ public record LeaseChanges(
     return leases;
   }
 
-  /**
-   * Returns the leases that expire right after the restore. When a token expires, Vault also
-   * revokes its child tokens and all their leases.
-   */
+  /** When a token expires, Vault also revokes its child tokens and all their leases. */
   private static Set<Lease> findExpiringOnRestore(
       OpenSnapshot snapshot, Collection<Lease> allLeases, Instant now) throws IOException {
     Deque<String> pendingIds = new ArrayDeque<>();
@@ -99,17 +96,12 @@ public record LeaseChanges(
         pendingIds.addAll(childIdsByToken.getOrDefault(name, List.of()));
       }
     }
-    Set<Lease> expiringOnRestore = new HashSet<>();
-    allLeases.stream()
+    return allLeases.stream()
         .filter(lease -> lease.expiresBy(now) || revokedIds.contains(lastIdSegment(lease.id())))
-        .forEach(expiringOnRestore::add);
-    return expiringOnRestore;
+        .collect(Collectors.toSet());
   }
 
-  /**
-   * Maps each token to its child tokens and leases. All are identified by the last segment of their
-   * storage keys.
-   */
+  /** Maps each token to its child tokens and leases, all by their {@link #lastIdSegment}. */
   private static Map<String, List<String>> readChildIdsByToken(OpenSnapshot snapshot)
       throws IOException {
     List<String> indexPrefixes = new ArrayList<>();
@@ -132,20 +124,13 @@ public record LeaseChanges(
     return childIdsByToken;
   }
 
-  /**
-   * Returns the last segment of a lease ID or storage key, without the namespace ID that can follow
-   * it after a dot.
-   */
+  /** Takes a lease ID or storage key, and drops the namespace ID that can follow after a dot. */
   public static String lastIdSegment(String id) {
     String name = id.substring(id.lastIndexOf('/') + 1);
     return name.contains(".") ? name.substring(0, name.indexOf('.')) : name;
   }
 
-  /**
-   * Returns the root tokens that were revoked since the snapshot and have no lease. Root tokens
-   * from {@code operator init} and {@code generate-root} have none, so comparing leases doesn't
-   * find them.
-   */
+  /** Comparing leases misses the root tokens from init and generate-root, which have no lease. */
   private static List<RootTokens.Token> revivedRootTokens(
       OpenSnapshot snapshot, OpenSnapshot current, Collection<Lease> leases) throws IOException {
     Map<String, RootTokens.Token> tokens = new HashMap<>(RootTokens.findAll(snapshot));

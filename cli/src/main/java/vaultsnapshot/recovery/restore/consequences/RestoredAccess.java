@@ -6,7 +6,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.AccessChanges;
 import vaultsnapshot.recovery.access.PolicyHolders;
@@ -35,12 +34,7 @@ final class RestoredAccess {
     this.snapshot = snapshot;
   }
 
-  /**
-   * Returns the access changes, starting with the items that the restore recreates and ending with
-   * those that it removes.
-   *
-   * @param diff the changes from the snapshot to the target's current data
-   */
+  /** Lists recreated items first, and removed ones last. The diff starts at the snapshot. */
   static List<Consequences.AccessRow> describeChanges(
       OpenSnapshot snapshot,
       OpenSnapshot current,
@@ -88,10 +82,8 @@ final class RestoredAccess {
       return List.of("can't be compared, because this namespace has its own unseal keys");
     }
     if (change.kind() == Change.Kind.ADDED) {
-      return List.of(
-          item.parsedKey().type().isRecoveredOnlyByExactPath()
-              ? "will no longer be revoked"
-              : "will be removed");
+      boolean isRevocation = item.parsedKey().type().isRecoveredOnlyByExactPath();
+      return List.of(isRevocation ? "will no longer be revoked" : "will be removed");
     }
     List<String> descriptions = new ArrayList<>();
     if (change.kind() == Change.Kind.DELETED || change.createdAgain()) {
@@ -105,10 +97,7 @@ final class RestoredAccess {
     return descriptions;
   }
 
-  /**
-   * Lists the policies, members and groups of a recreated entity or group. The diff has no fields
-   * for a deleted identity, so they are read from the snapshot.
-   */
+  /** The diff has no fields for a deleted entity or group, so they are read from the snapshot. */
   private List<String> describeLinks(ChangedItem item) throws IOException {
     String prefix = item.parsedKey().mountStoragePrefix();
     IdentityStore store =
@@ -118,18 +107,18 @@ final class RestoredAccess {
     identities.put(prefix, store);
     List<String> descriptions = new ArrayList<>();
     for (Identity identity : item.ids().stream().flatMap(id -> store.get(id).stream()).toList()) {
-      Map<Boolean, List<String>> namesByIsParent =
-          store.directlyRelatedTo(identity).stream()
-              .collect(
-                  Collectors.partitioningBy(
-                      other -> identity.isEntity() || identity.parentIds().contains(other.id()),
-                      Collectors.mapping(Identity::name, Collectors.toList())));
+      List<String> parents = new ArrayList<>();
+      List<String> members = new ArrayList<>();
+      for (Identity other : store.directlyRelatedTo(identity)) {
+        if (identity.isEntity() || identity.parentIds().contains(other.id())) {
+          parents.add(other.name());
+        } else {
+          members.add(other.name());
+        }
+      }
       addFieldIfNotEmpty(descriptions, "policies", identity.policies());
-      addFieldIfNotEmpty(descriptions, "members", namesByIsParent.getOrDefault(false, List.of()));
-      addFieldIfNotEmpty(
-          descriptions,
-          identity.isEntity() ? "groups" : "parent_groups",
-          namesByIsParent.getOrDefault(true, List.of()));
+      addFieldIfNotEmpty(descriptions, "members", members);
+      addFieldIfNotEmpty(descriptions, identity.isEntity() ? "groups" : "parent_groups", parents);
     }
     return descriptions;
   }

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.restore.consequences.ExternallyUsedSecrets.Password;
@@ -23,15 +24,9 @@ public record RevertedCredentials(
   public enum Recoverability {
     /** Recovering the key removes nothing that the restore brought back. */
     SAFE,
-    /**
-     * Recovering the key is {@link #SAFE}, but its namespace must be created first, because the
-     * snapshot lacks it.
-     */
+    /** Recovering the key is safe once its namespace, which the snapshot lacks, is created. */
     NEEDS_NAMESPACE,
-    /**
-     * The key was trimmed or recreated, so recovering it would replace versions that the snapshot
-     * has.
-     */
+    /** The key was trimmed or recreated, so recovering it would replace the snapshot's versions. */
     REPLACES_VERSIONS
   }
 
@@ -50,7 +45,6 @@ public record RevertedCredentials(
       List<String> missingNamespaces,
       Recoverability repair) {}
 
-  /** Returns what is known from the snapshot alone: the static roles that are due for rotation. */
   static RevertedCredentials fromSnapshotAlone(ExternallyUsedSecrets snapshot, Instant now) {
     return new RevertedCredentials(List.of(), List.of(), overdueRoles(snapshot, now));
   }
@@ -61,15 +55,13 @@ public record RevertedCredentials(
     current.keys().forEach((id, key) -> findLostKey(id, key, snapshot).ifPresent(keys::add));
     keys.sort(Comparator.comparing(LostKey::path));
     List<String> passwords = new ArrayList<>();
-    current
-        .passwords()
-        .forEach((id, password) -> {
-          Password old = snapshot.passwords().get(id);
-          // Leave out a role that is due for rotation, because it gets a new password anyway.
-          if (old != null && !old.needsRotation(now) && revertsToOlderPassword(old, password)) {
-            passwords.add(password.path());
-          }
-        });
+    for (Map.Entry<String, Password> entry : current.passwords().entrySet()) {
+      Password old = snapshot.passwords().get(entry.getKey());
+      // Leave out a role that is due for rotation, because it gets a new password anyway.
+      if (old != null && !old.needsRotation(now) && revertsToOlderPassword(old, entry.getValue())) {
+        passwords.add(entry.getValue().path());
+      }
+    }
     return new RevertedCredentials(
         keys, passwords.stream().sorted().distinct().toList(), overdueRoles(snapshot, now));
   }
@@ -104,13 +96,9 @@ public record RevertedCredentials(
     boolean replacesVersions =
         key.oldestVersion() > old.oldestVersion()
             || versions.stream().anyMatch(old.versions()::containsKey);
-    return Optional.of(
-        new LostKey(
-            key.path(),
-            versions,
-            key.path(),
-            List.of(),
-            replacesVersions ? Recoverability.REPLACES_VERSIONS : Recoverability.SAFE));
+    Recoverability repair =
+        replacesVersions ? Recoverability.REPLACES_VERSIONS : Recoverability.SAFE;
+    return Optional.of(new LostKey(key.path(), versions, key.path(), List.of(), repair));
   }
 
   private static List<String> missingNamespaces(String namespace, ExternallyUsedSecrets snapshot) {
@@ -134,10 +122,7 @@ public record RevertedCredentials(
         : oldFingerprint.equals(key.versions().get(version));
   }
 
-  /**
-   * Returns whether the restore reverts the password to an older one. When rolling back an earlier
-   * restore, the snapshot has the newer password instead.
-   */
+  /** When rolling back an earlier restore, the snapshot has the newer password instead. */
   private static boolean revertsToOlderPassword(Password old, Password current) {
     boolean isSnapshotNewer =
         old.rotatedAt()
@@ -163,10 +148,7 @@ public record RevertedCredentials(
     return lostKeys.stream().filter(key -> key.repair() == repair).toList();
   }
 
-  /**
-   * Returns the paths that a single {@code recover} can copy from the pre-restore backup without
-   * losing anything.
-   */
+  /** Returns what one {@code recover} can copy from the pre-restore backup without any loss. */
   public List<String> pathsToRecover() {
     return Stream.concat(
             lostKeys(Recoverability.SAFE).stream().map(LostKey::pathToRecover),

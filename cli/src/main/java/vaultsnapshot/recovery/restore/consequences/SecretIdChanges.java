@@ -52,27 +52,19 @@ public record SecretIdChanges(
   static SecretIdChanges of(OpenSnapshot snapshot, Optional<OpenSnapshot> current, Instant now)
       throws IOException {
     AppRoleIndex oldAppRoles = read(snapshot, now);
-    SecretIdChanges result =
-        new SecretIdChanges(
-            new ArrayList<>(),
-            new TreeSet<>(oldAppRoles.rolesWithUseLimit()),
-            !oldAppRoles.rolesBySecretIdPrefix().isEmpty());
+    List<SecretId> revivedIds = new ArrayList<>();
+    NavigableSet<String> rolesNeedingNewIds = new TreeSet<>(oldAppRoles.rolesWithUseLimit());
     if (current.isPresent()) {
-      Set<String> currentValidKeys = read(current.get(), now).validSecretIdKeys();
-      result
-          .revivedIds()
-          .addAll(
-              SecretId.readAll(
-                  snapshot,
-                  secretIdPrefixesIn(snapshot),
-                  key -> !currentValidKeys.contains(key),
-                  now));
-      currentValidKeys.stream()
+      Set<String> validKeys = read(current.get(), now).validSecretIdKeys();
+      List<String> prefixes = secretIdPrefixesIn(snapshot);
+      revivedIds.addAll(SecretId.readAll(snapshot, prefixes, key -> !validKeys.contains(key), now));
+      validKeys.stream()
           .filter(key -> !oldAppRoles.validSecretIdKeys().contains(key))
           .flatMap(key -> oldAppRoles.roleOf(key).stream())
-          .forEach(result.rolesNeedingNewIds()::add);
+          .forEach(rolesNeedingNewIds::add);
     }
-    return result;
+    boolean hasRoles = !oldAppRoles.rolesBySecretIdPrefix().isEmpty();
+    return new SecretIdChanges(revivedIds, rolesNeedingNewIds, hasRoles);
   }
 
   private static List<String> secretIdPrefixesIn(OpenSnapshot snapshot) throws IOException {

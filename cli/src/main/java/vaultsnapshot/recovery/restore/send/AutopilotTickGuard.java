@@ -22,24 +22,15 @@ import vaultsnapshot.recovery.cluster.TargetCluster;
 public final class AutopilotTickGuard {
   private static final Duration STOP_DELAY = Duration.ofMillis(500);
 
-  /**
-   * The normal safety margins before and after a tick, in which autopilot's stop must not fall. The
-   * margin before the tick is larger, because the network and the server can only delay the stop.
-   */
+  /** The margin before a tick is larger, because the network and server can only delay the stop. */
   private static final Margins WIDE_MARGINS =
       new Margins(Duration.ofMillis(600), Duration.ofMillis(100));
 
-  /**
-   * The safety margins around a tick when the last bytes are sent right after the wait. They allow
-   * only for a short transfer, and for the 0.1 s by which the observed tick time can be late.
-   */
+  /** These allow only for a short transfer, and for a tick that was observed 0.1 s late. */
   private static final Margins NARROW_MARGINS =
       new Margins(Duration.ofMillis(400), Duration.ofMillis(50));
 
-  /**
-   * The most that network latency may add to the margin before a tick. However slow the network is,
-   * some time between two ticks must remain for sending the last bytes.
-   */
+  /** Caps the margin, so that some time remains between two ticks, however slow the network is. */
   private static final Duration MAX_LATENCY = Duration.ofMillis(1_200);
 
   private final Optional<Instant> observedTick;
@@ -59,10 +50,7 @@ public final class AutopilotTickGuard {
     this.pollingClock = pollingClock;
   }
 
-  /**
-   * Observes when autopilot ticks, and returns a guard for that timing. If the observation fails,
-   * this calls {@code onObservationFailed} and returns a guard that never waits.
-   */
+  /** Blocks to time a tick. If that fails, runs the callback, and the guard never waits. */
   public static AutopilotTickGuard observe(
       VaultSession cluster,
       TargetCluster target,
@@ -107,10 +95,7 @@ public final class AutopilotTickGuard {
     }
   }
 
-  /**
-   * Returns how long to wait until autopilot's stop would fall outside the margins around a tick.
-   * The result is zero or negative if no wait is needed.
-   */
+  /** Returns zero or less if autopilot's stop would already fall outside the margins. */
   private Duration delayUntilSafe(Margins margins) {
     if (observedTick.isEmpty()) {
       return Duration.ZERO;
@@ -118,9 +103,8 @@ public final class AutopilotTickGuard {
     Instant stopTime = pollingClock.clock().instant().plus(STOP_DELAY);
     long millisSinceMarginStart =
         Duration.between(observedTick.get().minus(margins.before()), stopTime).toMillis();
-    return margins
-        .before()
-        .plus(margins.after())
-        .minusMillis(Math.floorMod(millisSinceMarginStart, AutopilotTick.PERIOD.toMillis()));
+    Duration unsafeTime = margins.before().plus(margins.after());
+    return unsafeTime.minusMillis(
+        Math.floorMod(millisSinceMarginStart, AutopilotTick.PERIOD.toMillis()));
   }
 }

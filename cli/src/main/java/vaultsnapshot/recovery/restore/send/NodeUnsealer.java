@@ -21,28 +21,18 @@ final class NodeUnsealer {
   /** The unsealed nodes. They have reloaded all data, and need no restart. */
   private final Set<URI> unsealedNodes = new HashSet<>();
 
-  /**
-   * Creates an unsealer for one restore.
-   *
-   * @param cluster an unpinned session, because a pinned one can only reach an active node
-   */
+  /** The session must be unpinned, because a pinned one can only reach an active node. */
   NodeUnsealer(VaultSession cluster, TargetCluster target) {
     this.cluster = cluster;
     this.target = target;
   }
 
-  /**
-   * Returns whether this restore is known to have unsealed the node. An address that several nodes
-   * share doesn't count, because a load balancer's response doesn't show which node was unsealed.
-   */
+  /** A shared address doesn't count, because a load balancer hides which node was unsealed. */
   boolean isKnownAsUnsealed(URI node) {
     return unsealedNodes.contains(node) && Collections.frequency(target.addresses(), node) == 1;
   }
 
-  /**
-   * Unseals the nodes that are sealed now. Returns whether every node at a trusted address has been
-   * unsealed by now.
-   */
+  /** Returns whether every node at a trusted address has been unsealed, now or earlier. */
   boolean unsealNodes(List<byte[]> keys) throws IOException, InterruptedException {
     boolean areAllUnsealed = true;
     for (URI address : target.addresses()) {

@@ -33,10 +33,7 @@ import vaultsnapshot.vault.SystemApi;
  * respond during a restore. Any other exception ends the restore.
  */
 public final class Restore {
-  /**
-   * How long to wait before reporting that the node is taking unusually long. OpenBao 2.7 needs up
-   * to 23 s to apply even a small snapshot.
-   */
+  /** OpenBao 2.7 needs up to 23 s to apply even a small snapshot. */
   private static final Duration USUAL_DURATION = Duration.ofSeconds(30);
 
   private static final Duration COMPLETION_TIMEOUT = Duration.ofMinutes(10);
@@ -50,10 +47,7 @@ public final class Restore {
    */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
 
-  /**
-   * How long to wait for all nodes to seal themselves, so that they can be unsealed. A standby
-   * seals itself only once it has received the snapshot too.
-   */
+  /** A standby seals itself only once it has received the snapshot too. */
   private static final Duration SEALING_TIMEOUT = Duration.ofSeconds(20);
 
   /** How long to wait for a node to become active. An election takes up to 15 s. */
@@ -88,7 +82,6 @@ public final class Restore {
   /** The node that is active, as far as it is known. */
   private ActiveNode activeNode;
 
-  /** Prepares the restore and changes nothing. */
   public Restore(
       VaultSession cluster,
       TargetCluster target,
@@ -111,10 +104,7 @@ public final class Restore {
     return cluster.withNode(activeNode);
   }
 
-  /**
-   * Returns what the restore has done to the cluster's data so far. You can call this after a
-   * failure too.
-   */
+  /** This stays valid after a failure. */
   public RestoreEffect effect() {
     return effect.get();
   }
@@ -171,10 +161,7 @@ public final class Restore {
     awaitCompletion(waitsForSeal ? this::pollSeal : () -> pollMarkerAndSeal(startDeadline));
   }
 
-  /**
-   * Waits until the snapshot is applied. From outside, a deadlocked node looks like a busy one, so
-   * the error sends the user to the node's log.
-   */
+  /** A deadlocked node looks like a busy one, so the error sends the user to the node's log. */
   private void awaitCompletion(Task<Boolean> hasFinished) throws IOException, InterruptedException {
     if (pollingClock.pollUntil(USUAL_DURATION, hasFinished)) {
       return;
@@ -186,7 +173,6 @@ public final class Restore {
     }
   }
 
-  /** Polls whether the receiving node has sealed itself. */
   private boolean pollSeal() throws IOException, InterruptedException {
     sealedItself = isSealed(cluster.node().address());
     return sealedItself;
@@ -294,10 +280,7 @@ public final class Restore {
     return SystemApi.of(shortTimeoutSession().vault()).isSealed(node);
   }
 
-  /**
-   * Returns a session with a short timeout for one poll, because nodes don't respond while they
-   * apply the snapshot.
-   */
+  /** Nodes don't respond while they apply the snapshot, so a poll needs a short timeout. */
   private VaultSession shortTimeoutSession() {
     return cluster.withTimeout(CHECK_TIMEOUT);
   }

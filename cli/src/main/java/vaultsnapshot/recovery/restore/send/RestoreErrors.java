@@ -62,10 +62,7 @@ record RestoreErrors(TargetCluster target) {
                 .formatted(target.advertisedAddress(), advice));
   }
 
-  /**
-   * Returns what to look for in the node's log. From outside, a node that was killed after a
-   * deadlock looks like one that failed on its own.
-   */
+  /** From outside, a node that was killed after a deadlock looks like one that failed by itself. */
   private String logAdvice(String otherCauses) {
     return target.isOpenBao()
         ? "Find the cause in the node's log, such as %s, and fix it.".formatted(otherCauses)
@@ -74,9 +71,8 @@ record RestoreErrors(TargetCluster target) {
   }
 
   /**
-   * Returns how to check a leader that failed in a restore. If it applied a snapshot that the
-   * others never got, it rejects the new leader's log, although {@code sys/health} reports a
-   * standby.
+   * If a failed leader applied a snapshot that the others never got, it rejects the new leader's
+   * Raft log, although {@code sys/health} reports a standby.
    */
   private String catchUpAdvice() {
     return target.standbyAddresses().isEmpty()

@@ -1,8 +1,6 @@
 package vaultsnapshot.recovery.restore.send;
 
-/**
- * The slow steps of a restore or pause. The CLI reports them as progress, and tests wait for them.
- */
+/** The slow steps of a restore or pause, which the CLI reports and tests wait for. */
 public enum RestoreStage {
   PAUSING,
   /** The cluster wrote data during the pause, so the attempt is repeated with a fresh snapshot. */

@@ -11,21 +11,12 @@ import vaultsnapshot.vault.RaftApi;
 
 /** Refuses the kinds of token that can't finish a restore. */
 public final class RestoreTokenCheck {
-  /**
-   * The fewest remaining uses that a token needs for a restore. A small restore takes about 50
-   * requests, and polling and the checks afterwards can take many more.
-   */
+  /** A small restore takes about 50 requests, and polling and later checks can take many more. */
   private static final int MIN_USES = 500;
 
   private RestoreTokenCheck() {}
 
-  /**
-   * Rejects a token with a low use limit, and a batch token, which has no cubbyhole for the marker
-   * that shows when the restore has finished. A token that can't look itself up passes.
-   *
-   * @param isNewCluster whether the user passed {@code --new-cluster}, in which case a batch token
-   *     is accepted
-   */
+  /** A token that can't look itself up has an unknown status, which passes both checks. */
   public static void requireUsable(VaultSession cluster, boolean isNewCluster)
       throws IOException, InterruptedException {
     TokenStatus token = DataApi.of(cluster, "").lookUpToken();

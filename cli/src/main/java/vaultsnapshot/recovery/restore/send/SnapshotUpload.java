@@ -33,10 +33,7 @@ final class SnapshotUpload {
   /** How long to look for an active node that confirms a refusal. */
   private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(20);
 
-  /**
-   * How long one read of the marker after a refusal may take. It is over a minute, so that the read
-   * can wait for a rate limit quota with that interval.
-   */
+  /** This is over a minute, so that a read can wait for a rate limit quota with that interval. */
   private static final Duration MARKER_READ_TIMEOUT = Duration.ofSeconds(70);
 
   private final VaultSession uploadSession;
@@ -48,16 +45,10 @@ final class SnapshotUpload {
   /** Also set by the HTTP client's thread, which reads the snapshot. */
   private final AtomicReference<RestoreEffect> effect;
 
-  /**
-   * Whether the last upload whose end was sent was refused, which the marker has yet to confirm.
-   */
+  /** Whether an upload was refused after its end was sent, and the marker is yet to be read. */
   private volatile boolean isRefusalUnconfirmed;
 
-  /**
-   * Prepares the upload and sends nothing.
-   *
-   * @param effect receives what the upload has done so far, which matters most if it fails
-   */
+  /** The upload reports its progress in {@code effect}, which matters most if it fails. */
   SnapshotUpload(
       VaultSession uploadSession,
       TargetCluster target,
@@ -73,11 +64,7 @@ final class SnapshotUpload {
     this.effect = effect;
   }
 
-  /**
-   * Returns once a node has accepted the snapshot. {@link Restore#apply} describes the parameters.
-   *
-   * @param cluster an unpinned session, to read the marker from whichever node is active
-   */
+  /** Returns once a node accepts. {@code cluster} must be unpinned, to reach any active node. */
   void run(
       VaultSession cluster,
       Task<InputStream> snapshot,
@@ -246,10 +233,7 @@ final class SnapshotUpload {
             .formatted(reason));
   }
 
-  /**
-   * Returns whether the upload may reach a standby, because a load balancer routes each request
-   * anew. This is only allowed with Vault, whose standbys reject the upload safely.
-   */
+  /** A load balancer may pick a standby. Only Vault allows this: its standbys reject uploads. */
   private boolean mayReachStandby() {
     return !SessionPinning.isPinned(uploadSession) && !target.standbyAddresses().isEmpty();
   }

@@ -15,16 +15,11 @@ import vaultsnapshot.core.vault.http.VaultException;
 final class StandbyRejection {
   private static final Duration CONNECTION_CLOSE_WAIT = Duration.ofSeconds(1);
 
-  /**
-   * The longest time after an upload's start at which a broken connection is still attributed to a
-   * standby, and retried. It is below the default {@code http_read_timeout}, because a retry is
-   * useless if that timeout broke the connection.
-   */
+  /** Stays below the default {@code http_read_timeout}, after which a retry would be useless. */
   private static final Duration MAX_REJECTION_DELAY = Duration.ofSeconds(20);
 
   private StandbyRejection() {}
 
-  /** Returns whether a standby could have caused this failure, given the elapsed time. */
   static boolean mayHaveCaused(VaultException failure, Duration elapsed) {
     return failure instanceof VaultException.Redirected
         || (failure instanceof VaultException.CutOff && elapsed.compareTo(MAX_REJECTION_DELAY) < 0);

@@ -115,24 +115,19 @@ final class DamageClassifier {
 
   private void classifyRoutineRecord(ParsedStorageKey record) {
     if (matchesUnderSys(record, LEASE_PREFIX + ".+")) {
-      add(
-          record,
-          record.namespace() + record.relativeKey().substring(LEASE_PREFIX.length()),
-          "lease",
-          ReadEffect.SKIPPED);
+      String leaseId = record.relativeKey().substring(LEASE_PREFIX.length());
+      add(record, record.namespace() + leaseId, "lease", ReadEffect.SKIPPED);
     } else if (matchesUnderSys(record, "token/(id|accessor)/.+")) {
-      add(
-          record,
-          record.mountPath() + record.relativeKey(),
-          record.isToken() ? "token" : "token accessor",
-          ReadEffect.SKIPPED);
+      String detail = record.isToken() ? "token" : "token accessor";
+      add(record, record.mountPath() + record.relativeKey(), detail, ReadEffect.SKIPPED);
     } else {
       // Don't show the storage keys of lockouts and cubbyholes, because they contain credentials.
-      boolean isSensitive = Set.of("lockouts", "cubbyholes").contains(record.type().pathTemplate());
+      String category = record.type().pathTemplate();
+      boolean isSensitive = Set.of("lockouts", "cubbyholes").contains(category);
       add(
           record,
           record.mountPath(),
-          isSensitive ? record.type().pathTemplate() : record.relativeKey(),
+          isSensitive ? category : record.relativeKey(),
           ReadEffect.COMMAND_FAILS);
     }
   }
@@ -142,21 +137,18 @@ final class DamageClassifier {
     Optional<KvPathCipher> pathCipher = KvPathCipher.of(namespace, kv);
     for (ParsedStorageKey record : records) {
       if (pathCipher.isPresent() && record.storageKey().startsWith(kv.listingStoragePrefix())) {
-        pathCipher
-            .get()
-            .decryptName(record.storageKey())
-            .ifPresent(name ->
-                add(record, record.mountPath() + name, "metadata", ReadEffect.ITEM_UNREADABLE));
+        Optional<String> name = pathCipher.get().decryptName(record.storageKey());
+        if (name.isPresent()) {
+          add(record, record.mountPath() + name.get(), "metadata", ReadEffect.ITEM_UNREADABLE);
+        }
       }
     }
   }
 
   private void classifyKvVersions(KvMount kv) throws IOException {
     String saltKey = kv.dataStoragePrefix() + "salt";
-    String salt =
-        new String(
-            intactView.readRecords(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]),
-            StandardCharsets.UTF_8);
+    byte[] saltBytes = intactView.readRecords(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]);
+    String salt = new String(saltBytes, StandardCharsets.UTF_8);
     intactView.scan(
         List.of(kv.listingStoragePrefix()),
         (metadataKey, content) -> {
@@ -165,13 +157,9 @@ final class DamageClassifier {
             String key = KvVersionReader.dataStorageKey(kv, salt, secret.name(), version);
             if (damagedKeys.contains(key)) {
               ParsedStorageKey record = keyParser.parse(key);
-              add(
-                  record,
-                  record.mountPath() + secret.name(),
-                  "version " + version,
-                  version == secret.currentVersion()
-                      ? ReadEffect.ITEM_UNREADABLE
-                      : ReadEffect.SKIPPED);
+              boolean isCurrent = version == secret.currentVersion();
+              ReadEffect effect = isCurrent ? ReadEffect.ITEM_UNREADABLE : ReadEffect.SKIPPED;
+              add(record, record.mountPath() + secret.name(), "version " + version, effect);
             }
           }
         });

@@ -21,10 +21,7 @@ public record DamagedRecord(
   /** How the damaged record affects a server that starts with it. */
   public enum Risk {
     ITEM_ONLY,
-    /**
-     * The record is a lease. A damaged lease makes the cluster seal itself, but a restore can leave
-     * it out without granting anyone access.
-     */
+    /** A damaged lease seals the cluster, but a restore can drop it without granting access. */
     LEASE_SEALS_CLUSTER,
     /** The record can make the cluster seal itself, or isn't known to be harmless. */
     MAY_SEAL_CLUSTER
@@ -34,11 +31,9 @@ public record DamagedRecord(
   public enum ReadEffect {
     /** The items at the record's path can't be compared. */
     ITEM_UNREADABLE,
-    /**
-     * Comparisons don't need the record: a token, a lease, or an earlier version of a KV secret.
-     */
+    /** Comparisons don't need the record: a token, a lease, or an old version of a KV secret. */
     SKIPPED,
-    /** The record isn't hidden from commands, so a command that reads it fails. */
+    /** The record stays in the view without damage, so a command that reads it fails. */
     COMMAND_FAILS
   }
 

@@ -31,15 +31,9 @@ final class EncryptionExpectations {
      * store some records of {@code core/} in plain text, or encrypted by the seal.
      */
     ENCRYPTED_IF_HEADER,
-    /**
-     * The record is in a namespace that has its own unseal keys or is being deleted, so it isn't
-     * checked.
-     */
+    /** The record isn't checked: its namespace has its own keys, or is being deleted or damaged. */
     SEPARATE_KEYRING,
-    /**
-     * The record may have any form, so it is no error if it doesn't decrypt. Examples are the
-     * chunks of a large write, and the leftovers of a disabled mount.
-     */
+    /** It may have any form, as with a large write's chunks or a disabled mount's leftovers. */
     NONE
   }
 
@@ -48,10 +42,7 @@ final class EncryptionExpectations {
     addNamespace("");
   }
 
-  /**
-   * Collects the storage prefixes of a namespace, its mounts and its children. Skips damaged mount
-   * tables, so that the rest is still checked.
-   */
+  /** Skips damaged mount tables, so that the rest is still checked. */
   private void addNamespace(String prefix) throws IOException {
     namespacePrefixes.add(prefix);
     for (String table : MountTables.TABLE_KEYS) {
@@ -73,14 +64,11 @@ final class EncryptionExpectations {
   }
 
   private boolean isIntact(String key) {
-    return snapshot
-        .keyring()
-        .canDecrypt(key, Objects.requireNonNull(snapshot.coreEntries().get(key)));
+    byte[] value = Objects.requireNonNull(snapshot.coreEntries().get(key));
+    return snapshot.keyring().canDecrypt(key, value);
   }
 
-  /**
-   * Returns whether every record that must decrypt here must also decrypt in the other snapshot.
-   */
+  /** Returns whether every record that must decrypt here must also decrypt in the other one. */
   boolean areSubsetOf(EncryptionExpectations other) throws IOException {
     return other.namespacePrefixes.containsAll(namespacePrefixes)
         && other.mountPrefixes.containsAll(mountPrefixes)
@@ -110,10 +98,7 @@ final class EncryptionExpectations {
         : Expectation.NONE;
   }
 
-  /**
-   * Returns whether the snapshot's record format is known. Vault Enterprise seal-wraps additional
-   * records, and an untested version may use another format.
-   */
+  /** Enterprise seal-wraps additional records, and an untested version may use another format. */
   boolean hasKnownFormat() throws IOException {
     try {
       ServerVersion version = ServerVersion.of(snapshot);

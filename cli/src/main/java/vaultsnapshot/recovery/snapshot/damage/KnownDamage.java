@@ -34,10 +34,7 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
     }
   }
 
-  /**
-   * Finds the damaged records of a snapshot, which may have been opened with a newer snapshot's
-   * keyring.
-   */
+  /** The snapshot may have been opened with a newer snapshot's keyring. */
   public static KnownDamage findInSnapshot(OpenSnapshot snapshot) throws IOException {
     // Report no damage if the keyring may lack some of the snapshot's encryption keys, because
     // intact records would then fail to decrypt too.
@@ -46,12 +43,8 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
   }
 
   /**
-   * Finds the damaged records of a snapshot, as {@link #findInSnapshot(OpenSnapshot)} does. It is
-   * faster, because it skips the records that are identical in an undamaged snapshot that was
-   * already checked.
-   *
-   * @param checkedSnapshot another snapshot of the cluster that was already checked, as returned by
-   *     {@link #viewWithoutDamage}
+   * Saves time by skipping the records that are identical in {@code checkedSnapshot}, if that is
+   * undamaged. It must be a result of {@link #viewWithoutDamage}: any other counts as undamaged.
    */
   public static KnownDamage findInSnapshot(OpenSnapshot snapshot, OpenSnapshot checkedSnapshot)
       throws IOException {
@@ -64,10 +57,7 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
     return new KnownDamage(RecordCheck.findDamage(freshSnapshot), true);
   }
 
-  /**
-   * Finds the damaged records of the running cluster, with the shortcut of {@link
-   * #findInSnapshot(OpenSnapshot, OpenSnapshot)}.
-   */
+  /** Takes the shortcut of {@link #findInSnapshot(OpenSnapshot, OpenSnapshot)}. */
   public static KnownDamage findInCluster(OpenSnapshot freshSnapshot, OpenSnapshot checkedSnapshot)
       throws IOException {
     return isIntact(checkedSnapshot)
@@ -97,20 +87,14 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
         new View(new FilteredArchive(snapshot.archive(), keys::contains), this));
   }
 
-  /**
-   * Returns the damaged records of a snapshot view that {@link #viewWithoutDamage} returned, or no
-   * records for any other snapshot.
-   */
+  /** Returns all damage of a result of {@link #viewWithoutDamage}, and none for other snapshots. */
   public static KnownDamage hiddenIn(OpenSnapshot snapshot) {
     return snapshot.archive() instanceof View view
         ? view.damage()
         : new KnownDamage(List.of(), false);
   }
 
-  /**
-   * Returns the complete snapshot, including its damaged records, for a view that {@link
-   * #viewWithoutDamage} returned. Any other snapshot is returned as it is.
-   */
+  /** Reverses {@link #viewWithoutDamage}, and returns any other snapshot as it is. */
   public static OpenSnapshot unfiltered(OpenSnapshot snapshot) {
     return snapshot.archive() instanceof View view
         ? snapshot.withArchive(view.filteredArchive().unfilteredArchive())
@@ -121,7 +105,6 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
     return records.isEmpty();
   }
 
-  /** Returns the damaged records that may keep a server from unsealing. */
   public List<DamagedRecord> recordsThatMayBlockUnseal() {
     return records.stream()
         .filter(record -> record.risk() != DamagedRecord.Risk.ITEM_ONLY)

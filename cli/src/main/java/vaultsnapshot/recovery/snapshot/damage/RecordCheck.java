@@ -103,9 +103,7 @@ public record RecordCheck(
     return DamageClassifier.classify(snapshot, tally.damagedKeys);
   }
 
-  /**
-   * Returns whether a record decrypts. If it is a KV secret's metadata, notes its deletion time.
-   */
+  /** Returns whether a record decrypts, and notes the deletion time in a KV secret's metadata. */
   private static boolean decryptAndNoteDeletionTime(OpenSnapshot snapshot, EntryReader record) {
     if (!KvMount.mayBeMetadata(record.keyBytes())) {
       return snapshot.keyring().canDecrypt(record);
@@ -125,10 +123,7 @@ public record RecordCheck(
     return true;
   }
 
-  /**
-   * Advances {@code intactReader} to the record's storage key, and returns whether {@code
-   * intactReader} has an identical record there. Both readers are sorted by storage key.
-   */
+  /** Returns whether the other reader, once advanced to the same key, has an identical record. */
   private static boolean advanceToIdentical(EntryReader record, EntryReader intactReader)
       throws IOException {
     while (!Arrays.equals(record.serializedEntry(), intactReader.serializedEntry())) {
