@@ -3,8 +3,10 @@ package vaultsnapshot.recovery.restore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.archive.DamagedArchiveException;
@@ -20,7 +22,7 @@ import vaultsnapshot.recovery.tasks.ParallelCalls;
 
 /**
  * The records that can't be decrypted in the snapshot to restore and in the target cluster. A check
- * that can't run never stops the restore.
+ * that can't run stops the restore only if the user asked to drop damaged leases.
  *
  * @param snapshotRecordCheck the result of decrypting all of the snapshot's records; empty if that
  *     check didn't run
@@ -37,30 +39,28 @@ public record DamagedRecordsInRestore(
       throws IOException, InterruptedException {
     BestEffortChecks snapshotChecks = new BestEffortChecks();
     BestEffortChecks clusterChecks = new BestEffortChecks();
-    List<RecordCheck> snapshot = new ArrayList<>();
+    AtomicReference<Optional<RecordCheck>> result = new AtomicReference<>(Optional.empty());
     List<DamagedRecord> damagedClusterRecords = new ArrayList<>();
     ParallelCalls.run(calls -> {
       calls.add(() ->
           check(decrypted.currentOfTarget(), clusterChecks)
               .map(RecordCheck::damagedRecords)
               .ifPresent(damagedClusterRecords::addAll));
-      check(decrypted.toRestore(), snapshotChecks).ifPresent(snapshot::add);
+      result.set(check(decrypted.toRestore(), snapshotChecks));
     });
-    if (skipsLeases && snapshot.isEmpty()) {
+
+    Optional<RecordCheck> snapshotCheck = Objects.requireNonNull(result.get());
+    if (skipsLeases && snapshotCheck.isEmpty()) {
       throw new ExplainedException(
           "%s requires decrypting the snapshot, which failed. The cluster was not changed. %s"
               .formatted(
                   SKIP_LEASES_OPTION,
                   snapshotChecks.firstSkipReason().or(decrypted::skipReason).orElse("")));
     }
-    List<DamagedRecord> leases =
-        skipsLeases
-            ? snapshot.getFirst().damagedRecords().stream().filter(DamagedRecord::isLease).toList()
-            : List.of();
     return new DamagedRecordsInRestore(
-        snapshot.stream().findFirst(),
-        new KnownDamage(damagedClusterRecords, true),
-        new DroppedLeases(leases),
+        snapshotCheck,
+        new KnownDamage(damagedClusterRecords, /* isInCluster= */ true),
+        leasesAmong(skipsLeases ? snapshotCheck.orElseThrow().damagedRecords() : List.of()),
         snapshotChecks.firstSkipReason().or(clusterChecks::firstSkipReason));
   }
 
@@ -72,9 +72,14 @@ public record DamagedRecordsInRestore(
         : checks.runOrSkip(() -> RecordCheck.of(snapshot.get()));
   }
 
+  private static DroppedLeases leasesAmong(List<DamagedRecord> records) {
+    return new DroppedLeases(records.stream().filter(DamagedRecord::isLease).toList());
+  }
+
   public KnownDamage snapshotDamage() {
-    return new KnownDamage(
-        snapshotRecordCheck.map(RecordCheck::damagedRecords).orElse(List.of()), false);
+    List<DamagedRecord> records =
+        snapshotRecordCheck.map(RecordCheck::damagedRecords).orElse(List.of());
+    return new KnownDamage(records, /* isInCluster= */ false);
   }
 
   /**
@@ -82,32 +87,27 @@ public record DamagedRecordsInRestore(
    * the other damaged records that planning can do without.
    */
   public DecryptedSnapshots withoutDamagedRecords(DecryptedSnapshots decrypted) throws IOException {
-    Optional<OpenSnapshot> source =
-        decrypted.toRestore().isEmpty()
-            ? Optional.empty()
-            : Optional.of(
-                snapshotDamage()
-                    .viewWithoutDamage(droppedLeases.removeFrom(decrypted.toRestore().get())));
+    Optional<OpenSnapshot> source = viewOf(decrypted.toRestore(), snapshotDamage(), droppedLeases);
     // Also remove the target's damaged leases with their tokens. A rewritten snapshot keeps the
     // target's root tokens, and a root token without its lease would never expire.
-    DroppedLeases targetDroppedLeases =
-        new DroppedLeases(clusterDamage.records().stream().filter(DamagedRecord::isLease).toList());
     Optional<OpenSnapshot> target =
-        decrypted.currentOfTarget().isEmpty()
-            ? Optional.empty()
-            : Optional.of(
-                clusterDamage.viewWithoutDamage(
-                    targetDroppedLeases.removeFrom(decrypted.currentOfTarget().get())));
+        viewOf(decrypted.currentOfTarget(), clusterDamage, leasesAmong(clusterDamage.records()));
     return new DecryptedSnapshots(
         source, target, decrypted.provenance(), decrypted.skipReason().or(() -> skipReason));
   }
 
+  private static Optional<OpenSnapshot> viewOf(
+      Optional<OpenSnapshot> snapshot, KnownDamage damage, DroppedLeases leases)
+      throws IOException {
+    return snapshot.isEmpty()
+        ? Optional.empty()
+        : Optional.of(damage.viewWithoutDamage(leases.removeFrom(snapshot.get())));
+  }
+
   /**
-   * Returns the restore with an archive that lacks the damaged leases, if the user chose to drop
-   * them. Dropping any other record could grant access: a missing policy loses its denials, and a
-   * missing entity lets a disabled user log in.
-   *
-   * @param readableSnapshots the result of {@link #withoutDamagedRecords}
+   * Uploads the result of {@link #withoutDamagedRecords} instead, if that has dropped any leases.
+   * Dropping any other record could grant access: a missing policy loses its denials, and a missing
+   * entity lets a disabled user log in.
    */
   public PlainPayload dropDamagedLeasesFrom(
       PlainPayload plainRestore, DecryptedSnapshots readableSnapshots) throws IOException {
@@ -142,12 +142,7 @@ public record DamagedRecordsInRestore(
         result.policyCheck().withoutPolicies(paths));
   }
 
-  /**
-   * Refuses the restore if it would send a damaged record that can leave the cluster sealed.
-   *
-   * @param isRecordUploaded tests whether the uploaded archive includes the snapshot's record with
-   *     a given storage key
-   */
+  /** Fails if the upload has a damaged record, by storage key, that can seal the cluster. */
   public void requireSafe(Predicate<String> isRecordUploaded) throws DamagedArchiveException {
     List<DamagedRecord> riskyRecords =
         snapshotDamage().recordsThatMayBlockUnseal().stream()

@@ -36,6 +36,7 @@ public record OperatorLogin(
     boolean invalidatesOperatorToken,
     Optional<List<String>> loginMethods) {
 
+  /** The token is the CLI's own, or empty if its lookup was refused. */
   static OperatorLogin of(
       ClusterComparison comparison,
       RestorePayload payload,
@@ -55,7 +56,12 @@ public record OperatorLogin(
     // is rewritten for it.
     if (!(payload instanceof RewrittenPayload rewritten)) {
       return new OperatorLogin(
-          false, List.of(), operatorAccessor, false, isTokenInvalidated, logins);
+          /* keepsRootTokens= */ false,
+          /* carriedOverRootTokens= */ List.of(),
+          operatorAccessor,
+          /* keepsUnsealOrRecoveryKeys= */ false,
+          isTokenInvalidated,
+          logins);
     }
     Collection<RootTokens.Token> rootTokens = rewritten.rootTokens().tokens();
     List<RootTokens.Token> carriedOverTokens =

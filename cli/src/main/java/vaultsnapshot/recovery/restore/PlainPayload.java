@@ -87,7 +87,9 @@ public record PlainPayload(
   public void run(Restore restore, IoRunnable beforeLastBytes)
       throws IOException, InterruptedException {
     ClusterComparison comparison = incomingSnapshot.comparison();
-    restore.apply(archiveOpener, sizeBytes, comparison.hasNewClusterOption(), beforeLastBytes);
+    boolean force = comparison.hasNewClusterOption();
+    restore.apply(archiveOpener, sizeBytes, force, beforeLastBytes);
+    // If the restore has replaced the seal, only the user has the keys to unseal the node.
     if (!comparison.mayEndSealed()) {
       restore.unsealIfSelfSealed(unsealKeys);
     }

@@ -15,9 +15,9 @@ import vaultsnapshot.recovery.snapshot.leases.Lease;
 import vaultsnapshot.vault.DataApi;
 
 /**
- * Compares a snapshot with what may have changed since it was taken: the servers' configuration
- * files, external systems and clients. Most checks need the unseal keys. A check that can't run
- * never stops the restore.
+ * Compares a snapshot with the servers' configuration files, external systems and clients, and
+ * removes conflicts with those files from the payload. Most checks need the unseal keys. A check
+ * that can't run never stops the restore.
  *
  * @param payload the data to upload. If that could be checked, it lacks the audit devices and
  *     plugins that conflict with the configuration file
@@ -26,8 +26,8 @@ import vaultsnapshot.vault.DataApi;
  * @param consequences the effects on clients and external systems; empty if the snapshot isn't
  *     decrypted, and with {@code --copy}, because a copy doesn't affect them
  * @param isAuthentic whether the CLI has verified that the snapshot wasn't tampered with
- * @param backupHasNewerVersion whether the pre-restore backup will count as data of a newer version
- *     than the restored cluster's, which limits what {@code recover} can copy from it
+ * @param backupHasNewerVersion whether the pre-restore backup will record a newer server version
+ *     than the restored cluster, which limits what {@code recover} can copy from it
  * @param skipReason the reason why some checks didn't run
  */
 public record RestoreImpact(
@@ -60,6 +60,7 @@ public record RestoreImpact(
             .flatMap(found -> found);
     Optional<RestorePayload> conflictFreePayload =
         withoutDeclarationConflicts(payload, targetDeclarations, decrypted, checks);
+
     Optional<Consequences> consequences = Optional.empty();
     if (decrypted.toRestore().isPresent() && sourceState != SourceClusterState.STILL_RUNNING) {
       Optional<OpenSnapshot> targetSnapshot =
@@ -69,9 +70,9 @@ public record RestoreImpact(
       consequences =
           checks.runOrSkip(() -> Consequences.of(decrypted.toRestore().get(), targetSnapshot, now));
     }
+
     Optional<TokenStatus> token =
-        Optional.of(api.lookUpToken())
-            .filter(tokenStatus -> !tokenStatus.equals(TokenStatus.UNKNOWN));
+        Optional.of(api.lookUpToken()).filter(status -> !status.equals(TokenStatus.UNKNOWN));
     List<Lease> expiringLeases =
         consequences.map(found -> found.leaseChanges().expiringLeases()).orElse(List.of());
     SnapshotCredentials credentials =
@@ -84,22 +85,27 @@ public record RestoreImpact(
     Optional<OperatorLogin> login =
         checks.runOrSkip(
             () -> OperatorLogin.of(comparison, payload, decrypted, token, credentials));
+    RestorePayload upload = conflictFreePayload.orElse(payload);
+    ServerSettingsImpact settings =
+        ServerSettingsImpact.compare(comparison, sourceState, upload, decrypted, checks);
+    boolean isBackupNewer =
+        checks.runOrSkip(() -> backupHasNewerVersion(comparison, decrypted)).orElse(false);
+
     return new RestoreImpact(
-        conflictFreePayload.orElse(payload),
+        upload,
         targetDeclarations,
         conflictFreePayload.isPresent(),
         consequences,
         login,
-        ServerSettingsImpact.compare(
-            comparison, sourceState, conflictFreePayload.orElse(payload), decrypted, checks),
+        settings,
         decrypted.toRestore().filter(OpenSnapshot::isAuthentic).isPresent(),
-        checks.runOrSkip(() -> backupHasNewerVersion(comparison, decrypted)).orElse(false),
+        isBackupNewer,
         checks.firstSkipReason());
   }
 
   /**
-   * After an older version is reinstalled, the data still records the newer one. So does the
-   * restored cluster, if the snapshot is from after that upgrade too.
+   * A cluster that was downgraded from 2.1 to 2.0 still records 2.1, and so does its backup. After
+   * the restore, it records only 2.0, unless the snapshot records 2.1 too.
    */
   private static boolean backupHasNewerVersion(
       ClusterComparison comparison, DecryptedSnapshots decrypted) throws IOException {
@@ -111,6 +117,7 @@ public record RestoreImpact(
         && ServerVersion.of(decrypted.toRestore().get()).isOlderThan(recordedVersion);
   }
 
+  /** Returns nothing if conflicts may remain. A rewritten payload already has none. */
   private static Optional<RestorePayload> withoutDeclarationConflicts(
       RestorePayload payload,
       Optional<ConfigFileDeclarations> declarations,
@@ -142,7 +149,7 @@ public record RestoreImpact(
 
   /** A conflict with the configuration file would keep every node from becoming active. */
   public boolean mayConflictWithDeclarations() {
-    return !removesDeclarationConflicts
-        && declarations.filter(ConfigFileDeclarations::isEmpty).isEmpty();
+    boolean declaresNothing = declarations.filter(ConfigFileDeclarations::isEmpty).isPresent();
+    return !removesDeclarationConflicts && !declaresNothing;
   }
 }

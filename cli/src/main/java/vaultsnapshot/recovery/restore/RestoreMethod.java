@@ -23,7 +23,7 @@ public enum RestoreMethod {
    */
   public static RestoreMethod choose(
       ClusterComparison comparison, SourceClusterState sourceState, Predicate<Seal> canUseSealKey) {
-    if (comparison.needsRewriting() || PLAIN.rewrittenIfCopy(sourceState) == REWRITTEN) {
+    if (comparison.needsRewriting() || sourceState == SourceClusterState.STILL_RUNNING) {
       return REWRITTEN;
     }
     if (comparison.hasNewClusterOption()

@@ -52,7 +52,7 @@ public record RewrittenPayload(
   @Override
   public void run(Restore restore, IoRunnable beforeLastBytes)
       throws IOException, InterruptedException {
-    restore.apply(archive::open, sizeBytes, false, beforeLastBytes);
+    restore.apply(archive::open, sizeBytes, /* force= */ false, beforeLastBytes);
     restore.unsealIfSelfSealed(incomingSnapshot.targetSnapshot().unsealKeys());
   }
 }

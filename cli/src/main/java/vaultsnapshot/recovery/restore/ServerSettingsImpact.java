@@ -38,7 +38,9 @@ public record ServerSettingsImpact(
     if (sourceState == SourceClusterState.STILL_RUNNING
         && payload instanceof RewrittenPayload copy) {
       return new ServerSettingsImpact(
-          warningsForCopy(copy.rootTokens(), decrypted, checks), false, Map.of());
+          warningsForCopy(copy.rootTokens(), decrypted, checks),
+          /* revertsKeyRotation= */ false,
+          Map.of());
     }
     List<TargetWarning> warnings = new ArrayList<>();
     if (payload instanceof PlainPayload plain

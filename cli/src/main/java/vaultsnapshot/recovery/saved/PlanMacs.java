@@ -17,6 +17,10 @@ import vaultsnapshot.recovery.snapshot.storage.Keyring;
 /**
  * Computes the MACs that tie each change of a saved plan to the values that the change replaces.
  * With a plain hash instead of a MAC, a reader of the file could guess weak passwords.
+ *
+ * <p>Saved files depend on every string that goes into a key or a MAC, so never change one. Each
+ * new format adds a mark, so that nobody can remove its fields and pass a file off as an older one.
+ * The package-private overloads let {@link OlderPlanRules} compute the MACs of older formats.
  */
 public final class PlanMacs {
   private final Function<String, byte[]> keyByLabel;
@@ -40,13 +44,11 @@ public final class PlanMacs {
   public static PlanMacs of(Keyring keyring, List<String> snapshotHashes, JsonObject request) {
     String purpose =
         "vault-snapshot saved plan [%s]%s".formatted(String.join(", ", snapshotHashes), request);
-    return new PlanMacs(label -> keyring.deriveKey(purpose + label), " with exclusions");
+    return new PlanMacs(
+        label -> keyring.deriveKey(purpose + label), /* label= */ " with exclusions");
   }
 
-  /**
-   * Returns checksums for a plan that is made without keys. Anyone can compute them, so the states
-   * of its changes must not depend on secret values.
-   */
+  /** Anyone can compute these checksums, so they must never cover a secret value. */
   public static PlanMacs withoutKeyring(JsonObject request) {
     return new PlanMacs(("vault-snapshot saved plan " + request).getBytes(UTF_8));
   }
@@ -57,8 +59,7 @@ public final class PlanMacs {
   }
 
   public String macOfChange(PlannedChange change) {
-    // This MAC marks a file that lists the policies, so nobody can remove them and pass the file
-    // off as an older one.
+    // This mark is for files that list GitHub's and RADIUS's policies, which older ones omitted.
     if (recreatesGitHubMapping(change)
         || change.fields().stream().anyMatch(FieldDiffs::isRadiusPolicies)) {
       return macOfChange(change, "policies");
@@ -82,11 +83,7 @@ public final class PlanMacs {
         && change.fields().stream().anyMatch(FieldDiffs::isGitHubPolicies);
   }
 
-  /**
-   * Returns the MAC of the excluded paths. The MAC also marks the file as one that lists the
-   * bindings of created roles (their limits on logins and on what they issue), so nobody can remove
-   * those and pass the file off as an older one.
-   */
+  /** The mark is for files that list a created role's limits on logins and on what it issues. */
   public String macOfExclusions(Collection<FullPath> paths) {
     return macOfExclusions(paths, " with bindings");
   }

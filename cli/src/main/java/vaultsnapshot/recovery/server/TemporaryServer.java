@@ -176,8 +176,8 @@ public final class TemporaryServer implements AutoCloseable {
               version,
               emptyServerSnapshot,
               SnapshotRewriter.Purpose.ISOLATED_COPY,
-              _ -> Set.of(""),
-              Optional.empty());
+              /* plugins= */ _ -> Set.of(""),
+              /* operatorAccessor= */ Optional.empty());
       TargetCluster target = TargetCluster.read(cluster);
       // Ignore the warnings. They are about risks to a cluster's data, and this server has none to
       // lose.
@@ -186,7 +186,7 @@ public final class TemporaryServer implements AutoCloseable {
       try {
         rewrittenRestore.run(
             new Restore(cluster, target, NetworkSpeed.LOCAL, _ -> {}, PollingClock.REAL_TIME),
-            () -> {});
+            /* beforeLastBytes= */ () -> {});
         DataApi api = DataApi.of(cluster, "");
         // Delete any quotas left by a pause. Their original rates don't matter on a temporary
         // server.

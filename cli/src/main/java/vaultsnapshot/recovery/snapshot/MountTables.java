@@ -46,6 +46,7 @@ public record MountTables(OpenSnapshot snapshot, String storagePrefix) {
   public Map<String, List<Mount>> mountsByStorageKey(String table) throws IOException {
     Map<String, List<Mount>> mountsByKey = new TreeMap<>();
     for (String key : snapshot.coreKeysUnder(storagePrefix + table)) {
+      // Accept core/auth and core/auth/UUID, but not core/authority.
       if ((key + "/").startsWith(storagePrefix + table + "/")) {
         JsonObject content = snapshot.coreJson(key).orElseThrow();
         List<JsonObject> tableEntries =

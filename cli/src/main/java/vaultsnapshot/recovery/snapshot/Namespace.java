@@ -120,6 +120,7 @@ public final class Namespace {
         return false;
       }
     }
+    // The parent stores the namespace's record at core/namespaces/UUID.
     return snapshot.coreEntries().keySet().stream()
         .anyMatch(key -> (key + "/").endsWith("core/" + prefix) && isBeingDeleted(snapshot, key));
   }

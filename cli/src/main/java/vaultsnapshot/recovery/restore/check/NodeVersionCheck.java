@@ -28,10 +28,9 @@ public final class NodeVersionCheck {
             .map(target.version()::withReportedVersion)
             .distinct()
             .toList();
-    return versions.stream()
-            .anyMatch(nodeVersion -> versions.stream().anyMatch(nodeVersion::isOlderThan))
-        ? Optional.of(new TargetWarning.MixedVersions(versions))
-        : Optional.empty();
+    boolean areMixed =
+        versions.stream().anyMatch(version -> versions.stream().anyMatch(version::isOlderThan));
+    return areMixed ? Optional.of(new TargetWarning.MixedVersions(versions)) : Optional.empty();
   }
 
   private static List<JsonObject> readNodes(VaultSession cluster) throws InterruptedException {

@@ -2,7 +2,7 @@ package vaultsnapshot.recovery.restore.check;
 
 import vaultsnapshot.recovery.snapshot.edit.SnapshotRewriter;
 
-/** Whether the snapshot's source cluster is still running, according to the user. */
+/** Whether a restore is a copy or a move: the user says if the source cluster still runs. */
 public enum SourceClusterState {
   /** The restore makes a copy, which must not disturb the snapshot's cluster. */
   STILL_RUNNING,

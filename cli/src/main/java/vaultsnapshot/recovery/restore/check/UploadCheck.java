@@ -61,6 +61,7 @@ public final class UploadCheck {
       return DEFAULT_TIMEOUT;
     }
     String text = setting.getAsString();
+    // A Go duration such as 1m30s is also valid in ISO 8601, after the prefix PT.
     Duration timeout = Duration.parse("PT" + text + (text.matches("\\d+") ? "s" : ""));
     // Vault and OpenBao use the default if the timeout is 0.
     return timeout.isPositive() ? timeout : DEFAULT_TIMEOUT;

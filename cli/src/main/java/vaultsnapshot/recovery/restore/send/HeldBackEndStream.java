@@ -17,7 +17,7 @@ final class HeldBackEndStream extends BulkReadInputStream {
   private long bytesUntilHoldBack;
   private boolean isEndReleased;
 
-  /** Wraps an archive of the given size. The caller closes {@code archive}. */
+  /** Holds back the last {@link RaftApi#ARCHIVE_END_BYTES}. The caller closes {@code archive}. */
   HeldBackEndStream(InputStream archive, long sizeBytes, IoRunnable beforeLastBytes) {
     this.archive = archive;
     this.bytesUntilHoldBack = sizeBytes - RaftApi.ARCHIVE_END_BYTES;

@@ -28,9 +28,9 @@ import vaultsnapshot.vault.SystemApi;
  * processed.
  *
  * <p>{@link SnapshotUpload} sends the snapshot, and this class then polls until it is applied. Each
- * {@code poll…} method is one try, and records what it sees in {@link #effect} and {@link
- * #sealedItself}. If it throws a {@code VaultException}, the polling goes on, because nodes don't
- * respond during a restore. Any other exception ends the restore.
+ * {@code poll…} method is one try, returns true once the wait is over, and records what it sees in
+ * {@link #effect} and {@link #sealedItself}. If it throws a {@code VaultException}, the polling
+ * goes on, because nodes don't respond during a restore. Any other exception ends the restore.
  */
 public final class Restore {
   /** OpenBao 2.7 needs up to 23 s to apply even a small snapshot. */
@@ -65,6 +65,8 @@ public final class Restore {
   private final PollingClock pollingClock;
   private final NodeUnsealer unsealer;
   private final RestoreErrors errors;
+
+  /** The restore has worked once this is gone from the cluster. */
   private final RestoreMarker marker = new RestoreMarker();
 
   /** What the restore has done to the cluster's data so far. The upload sets it first. */
@@ -83,20 +85,20 @@ public final class Restore {
   private ActiveNode activeNode;
 
   public Restore(
-      VaultSession cluster,
+      VaultSession callerSession,
       TargetCluster target,
       NetworkSpeed networkSpeed,
       Consumer<RestoreStage> progress,
       PollingClock pollingClock) {
-    this.callerSession = cluster;
-    this.cluster = SessionPinning.unpinned(cluster);
+    this.callerSession = callerSession;
+    this.cluster = SessionPinning.unpinned(callerSession);
     this.networkSpeed = networkSpeed;
     this.target = target;
     this.progress = progress;
     this.pollingClock = pollingClock;
-    this.unsealer = new NodeUnsealer(this.cluster, target);
+    this.unsealer = new NodeUnsealer(cluster, target);
     this.errors = new RestoreErrors(target);
-    this.activeNode = cluster.node();
+    this.activeNode = callerSession.node();
   }
 
   /** Returns a session with the node that was most recently seen to be active. */
@@ -244,6 +246,7 @@ public final class Restore {
     if (pollActiveNodeForNewData()) {
       return true;
     }
+    // A node that sealed itself has finished trying. Any other may still apply the snapshot.
     effect.set(sealedItself ? RestoreEffect.UNCHANGED : RestoreEffect.UNCLEAR);
     throw errors.stillServesOldDataError();
   }
@@ -254,16 +257,16 @@ public final class Restore {
   }
 
   /**
-   * Polls whether the active node still has the cubbyhole marker from before the restore.
-   * Persistent errors end the wait: a node whose audit device fails is active, but rejects every
-   * request.
+   * Asks the active node for the marker. Persistent errors end the wait: a node whose audit device
+   * fails is active, but rejects every request.
    */
   private boolean pollMarkerOnActiveNode() throws IOException, InterruptedException {
     try {
       return marker.readIsPresent(shortTimeoutSession().withNode(activeNode));
     } catch (VaultException failure) {
-      if (failure.getCause() != null) {
-        // The connection failed, as it does while a node applies the snapshot.
+      boolean hasConnectionFailed = failure.getCause() != null;
+      if (hasConnectionFailed) {
+        // That is normal while a node applies the snapshot.
         throw failure;
       }
       Instant now = pollingClock.clock().instant();

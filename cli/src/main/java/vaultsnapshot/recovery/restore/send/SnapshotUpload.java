@@ -27,7 +27,8 @@ import vaultsnapshot.vault.SessionPinning;
  *
  * <p>A node can't restore an archive without its end. So the effect is {@code UNCHANGED} until the
  * end is sent, {@code UNCLEAR} from then on, and {@code ACCEPTED} after the node's response. A
- * refusal makes it {@code UNCHANGED} again, but if a marker was written, that must confirm it.
+ * refusal makes it {@code UNCHANGED} again. If a {@link RestoreMarker} was written, that happens
+ * only once the active node proves to still have the marker.
  */
 final class SnapshotUpload {
   /** How long to look for an active node that confirms a refusal. */
@@ -121,6 +122,7 @@ final class SnapshotUpload {
             throw refused;
           }
         };
+    // Tracking must be outermost, so that an end that is still held back doesn't count as sent.
     InputStream archive = trackEnd(holdBackEnd(snapshot, sizeBytes, trackedCheck), sizeBytes);
 
     try {
@@ -195,6 +197,7 @@ final class SnapshotUpload {
    */
   private void confirmRefusal(VaultSession cluster, IOException refusal)
       throws IOException, InterruptedException {
+    // The poll retries after a VaultException, and ends with the first read that succeeds.
     AtomicBoolean hasMarker = new AtomicBoolean();
     boolean wasMarkerRead =
         pollingClock.pollUntil(

@@ -26,13 +26,14 @@ final class StandbyRejection {
   }
 
   /**
-   * Wraps the archive so that a closed connection is noticed before the archive's end is sent. The
-   * stream waits before each of the two bytes that precede the end, because only the second write
-   * to a closed connection is certain to fail. If writing the end itself failed, it would be
-   * unclear whether a node has restored the snapshot.
+   * Wraps the archive so that a closed connection is noticed before the archive's end (its last 8
+   * KiB) is sent. The stream waits before each of the two bytes that precede the end, because only
+   * the second write to a closed connection is certain to fail. If writing the end itself failed,
+   * it would be unclear whether a node has restored the snapshot.
    */
   static InputStream probeConnectionBeforeEnd(
       InputStream archive, long sizeBytes, IoRunnable awaitDelivery, Sleeper sleeper) {
+    // A size that is smaller by n makes the stream wait n bytes before the end begins.
     InputStream withFirstProbe =
         new HeldBackEndStream(
             archive,

@@ -61,9 +61,14 @@ final class DamageClassifier {
 
   private static DamagedRecord classifyWithoutMountTable(String key) {
     // Show only the start of the storage key, because the rest can contain a role ID.
-    String keyPrefix = key.replaceFirst("(?s)^((namespaces/[^/]+/)?[^/]+/[^/]+/).*", "$1");
+    String path = "sys/raw/" + key.replaceFirst("(?s)^((namespaces/[^/]+/)?[^/]+/[^/]+/).*", "$1");
     return new DamagedRecord(
-        key, "", "sys/raw/" + keyPrefix, "", Risk.MAY_SEAL_CLUSTER, ReadEffect.COMMAND_FAILS);
+        key,
+        /* mountPath= */ "",
+        path,
+        /* detail= */ "",
+        Risk.MAY_SEAL_CLUSTER,
+        ReadEffect.COMMAND_FAILS);
   }
 
   private List<DamagedRecord> classifyAll() throws IOException {
@@ -72,6 +77,8 @@ final class DamageClassifier {
             .map(keyParser::parse)
             .collect(Collectors.groupingBy(ParsedStorageKey::mountStoragePrefix));
     recordsByMount.values().forEach(records -> records.forEach(this::classifyByKey));
+
+    // For KV v2 and AppRole, replace that result if intact records reveal the exact item.
     SnapshotMounts mounts = new SnapshotMounts(intactView);
     for (NamespacedMount mount : mounts.all()) {
       List<ParsedStorageKey> records = recordsByMount.get(mounts.storagePrefixOf(mount));
@@ -124,11 +131,8 @@ final class DamageClassifier {
       // Don't show the storage keys of lockouts and cubbyholes, because they contain credentials.
       String category = record.type().pathTemplate();
       boolean isSensitive = Set.of("lockouts", "cubbyholes").contains(category);
-      add(
-          record,
-          record.mountPath(),
-          isSensitive ? category : record.relativeKey(),
-          ReadEffect.COMMAND_FAILS);
+      String detail = isSensitive ? category : record.relativeKey();
+      add(record, record.mountPath(), detail, ReadEffect.COMMAND_FAILS);
     }
   }
 
@@ -182,6 +186,7 @@ final class DamageClassifier {
       if (role != null) {
         add(record, role, "secret ID", ReadEffect.ITEM_UNREADABLE);
       } else if (record.type().form() == RecordFormat.ROLE_ID && rolesWithoutRoleId.size() == 1) {
+        // The storage key of a role ID is a hash, so its role is only known by elimination.
         add(record, rolesWithoutRoleId.getFirst(), "role ID", ReadEffect.ITEM_UNREADABLE);
       }
     }

@@ -92,6 +92,7 @@ final class EncryptionExpectations {
           ? Expectation.NONE
           : Expectation.ENCRYPTED;
     }
+    // A mount's prefix has two segments, such as logical/UUID/.
     int endOfMount = key.indexOf('/', key.indexOf('/', endOfNamespace) + 1) + 1;
     return mountPrefixes.contains(key.substring(0, endOfMount))
         ? Expectation.ENCRYPTED

@@ -38,8 +38,9 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
   public static KnownDamage findInSnapshot(OpenSnapshot snapshot) throws IOException {
     // Report no damage if the keyring may lack some of the snapshot's encryption keys, because
     // intact records would then fail to decrypt too.
-    return new KnownDamage(
-        snapshot.hasNewestEncryptionKey() ? RecordCheck.findDamage(snapshot) : List.of(), false);
+    List<DamagedRecord> records =
+        snapshot.hasNewestEncryptionKey() ? RecordCheck.findDamage(snapshot) : List.of();
+    return new KnownDamage(records, /* isInCluster= */ false);
   }
 
   /**
@@ -49,19 +50,21 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
   public static KnownDamage findInSnapshot(OpenSnapshot snapshot, OpenSnapshot checkedSnapshot)
       throws IOException {
     return snapshot.hasNewestEncryptionKey() && isIntact(checkedSnapshot)
-        ? new KnownDamage(RecordCheck.findDamage(snapshot, checkedSnapshot), false)
+        ? new KnownDamage(
+            RecordCheck.findDamage(snapshot, checkedSnapshot), /* isInCluster= */ false)
         : findInSnapshot(snapshot);
   }
 
   public static KnownDamage findInCluster(OpenSnapshot freshSnapshot) throws IOException {
-    return new KnownDamage(RecordCheck.findDamage(freshSnapshot), true);
+    return new KnownDamage(RecordCheck.findDamage(freshSnapshot), /* isInCluster= */ true);
   }
 
   /** Takes the shortcut of {@link #findInSnapshot(OpenSnapshot, OpenSnapshot)}. */
   public static KnownDamage findInCluster(OpenSnapshot freshSnapshot, OpenSnapshot checkedSnapshot)
       throws IOException {
     return isIntact(checkedSnapshot)
-        ? new KnownDamage(RecordCheck.findDamage(freshSnapshot, checkedSnapshot), true)
+        ? new KnownDamage(
+            RecordCheck.findDamage(freshSnapshot, checkedSnapshot), /* isInCluster= */ true)
         : findInCluster(freshSnapshot);
   }
 
@@ -91,7 +94,7 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
   public static KnownDamage hiddenIn(OpenSnapshot snapshot) {
     return snapshot.archive() instanceof View view
         ? view.damage()
-        : new KnownDamage(List.of(), false);
+        : new KnownDamage(List.of(), /* isInCluster= */ false);
   }
 
   /** Reverses {@link #viewWithoutDamage}, and returns any other snapshot as it is. */

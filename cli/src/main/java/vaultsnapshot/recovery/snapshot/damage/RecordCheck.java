@@ -39,7 +39,8 @@ public record RecordCheck(
     return of(snapshot, _ -> false);
   }
 
-  private static RecordCheck of(OpenSnapshot snapshot, Predicate<EntryReader> isSkipped)
+  /** Runs {@code tryFirst} on several threads, and counts only the records that it fails on. */
+  private static RecordCheck of(OpenSnapshot snapshot, Predicate<EntryReader> tryFirst)
       throws IOException {
     EncryptionExpectations expectations = new EncryptionExpectations(snapshot);
     boolean hasKnownFormat = expectations.hasKnownFormat();
@@ -49,7 +50,7 @@ public record RecordCheck(
         reader -> {
           Tally tally = new Tally(snapshot.keyring(), expectations, hasKnownFormat);
           while (reader.next("")) {
-            if (!isSkipped.test(reader)) {
+            if (!tryFirst.test(reader)) {
               tally.check(reader);
             }
           }
@@ -66,8 +67,8 @@ public record RecordCheck(
   }
 
   /**
-   * Finds the same damage as {@link #of(OpenSnapshot)}, but classifies only the records that don't
-   * decrypt. Also collects the snapshot's {@link OpenSnapshot#deletionTimes}.
+   * Finds the same damage as {@link #of(OpenSnapshot)}, faster and without counts. It also fills
+   * {@link OpenSnapshot#deletionTimes}, which saves comparisons from decrypting KV metadata again.
    */
   static List<DamagedRecord> findDamage(OpenSnapshot snapshot) throws IOException {
     List<DamagedRecord> damaged =
@@ -117,7 +118,7 @@ public record RecordCheck(
     } catch (ExplainedException unknownFormat) {
       snapshot.deletionTimes().addUnknown();
     } finally {
-      // The record can also be a KV v1 secret with such a path.
+      // Zero the content, because the record can also be a KV v1 secret with such a path.
       Arrays.fill(content.get(), (byte) 0);
     }
     return true;
@@ -161,8 +162,10 @@ public record RecordCheck(
       } else if (!hasHeader && expectation != Expectation.ENCRYPTED) {
         unencryptedCount++;
       } else if (key.equals(Keyring.ENTRY_KEY) || keyring.canDecrypt(key, value)) {
+        // The root key encrypts the keyring's own entry, which unsealing has already decrypted.
         decryptedCount++;
       } else if (expectation == Expectation.NONE || (!hasHeader && !hasKnownFormat)) {
+        // In an unknown format, a record without the header may be seal-wrapped.
         uncheckedCount++;
       } else {
         damagedKeys.add(key);
