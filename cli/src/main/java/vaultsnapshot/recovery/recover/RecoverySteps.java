@@ -223,10 +223,6 @@ record RecoverySteps(
     return notices;
   }
 
-  /**
-   * Returns the planned changes by their keys in {@code PlanDraft}. A key is the item's path, with
-   * a suffix if two items share that path.
-   */
   private Map<String, PlannedChange> plannedChangesByKey(PauseContent pause)
       throws IOException, InterruptedException {
     Map<FullPath, AccessChange> accessChanges =
@@ -241,14 +237,10 @@ record RecoverySteps(
       }
       FullPath path = PlanDraft.pathOf(key);
       boolean isInPause = !pause.isEmpty() && draft.isAssignedToPause(key);
-      List<Note> notes =
-          key.endsWith(PlanDraft.SHARED_PATH_SUFFIX)
-              ? List.of(SideEffect.SHARED_PATH.note())
-              : List.of();
-      PlannedChange change =
-          decision
-              .difference()
-              .toPlannedChange(path, Optional.ofNullable(accessChanges.get(path)), isInPause);
+      boolean sharesPath = key.endsWith(PlanDraft.SHARED_PATH_SUFFIX);
+      List<Note> notes = sharesPath ? List.of(SideEffect.SHARED_PATH.note()) : List.of();
+      Optional<AccessChange> access = Optional.ofNullable(accessChanges.get(path));
+      PlannedChange change = decision.difference().toPlannedChange(path, access, isInPause);
       changes.put(key, change.withNotes(notes));
     }
     return changes;
@@ -267,8 +259,7 @@ record RecoverySteps(
 
   /** Finds what makes the writes unsafe, such as a change that locks the operator out. */
   private List<Skip> findObstacles(PauseContent content) throws IOException, InterruptedException {
-    // Moving or replacing an auth method revokes its tokens, so find out whether that would include
-    // the command's own token.
+    // Moving or replacing an auth method revokes its tokens, which may include the operator's.
     Predicate<NamespacedMount> losesTokens =
         method -> draft.writes(older.byUuid(method.uuid()).orElse(method).pathText());
     CurrentCluster cluster = pausePlanner.currentCluster();

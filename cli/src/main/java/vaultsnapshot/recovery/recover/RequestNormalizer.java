@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
@@ -33,17 +35,15 @@ record RequestNormalizer(SnapshotMounts older) {
     List<RequestedPath> paths = typed.paths().stream().map(this::normalize).toList();
     List<String> exclusions =
         typed.exclusions().stream().map(path -> normalize(RequestedPath.of(path)).path()).toList();
-    Map<String, String> storedSpellings =
-        new StoredSpellings(older)
-            .resolve(
-                Stream.concat(paths.stream().map(RequestedPath::path), exclusions.stream())
-                    .collect(Collectors.toSet()));
+
+    Set<String> allPaths =
+        Stream.concat(paths.stream().map(RequestedPath::path), exclusions.stream())
+            .collect(Collectors.toSet());
+    Map<String, String> spellings = new StoredSpellings(older).resolve(allPaths);
+    UnaryOperator<String> respell = path -> spellings.getOrDefault(path, path);
     return new Selection(
-        paths.stream()
-            .map(
-                path -> path.withSourcePath(storedSpellings.getOrDefault(path.path(), path.path())))
-            .toList(),
-        exclusions.stream().map(path -> storedSpellings.getOrDefault(path, path)).toList());
+        paths.stream().map(path -> path.withSourcePath(respell.apply(path.path()))).toList(),
+        exclusions.stream().map(respell).toList());
   }
 
   private RequestedPath normalize(RequestedPath typed) {

@@ -30,14 +30,11 @@ final class UnchangedPaths {
   private final SnapshotMounts older;
   private final LiveMounts liveMounts;
 
-  /**
-   * The paths that the plan lists. The next field holds the same paths and all their parent paths.
-   */
+  /** The paths that the plan lists, or that were dropped from it. */
   private final Set<String> listedPaths = new HashSet<>();
 
   private final Set<String> listedPathsAndParents = new HashSet<>();
 
-  /** The path of each mount in the running cluster, by UUID. */
   private final Map<String, String> mountPathsByUuid = new HashMap<>();
 
   UnchangedPaths(SnapshotMounts older, LiveMounts liveMounts, Plan plan, DroppedPaths leftOut) {

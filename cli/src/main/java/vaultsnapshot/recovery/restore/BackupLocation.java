@@ -19,13 +19,7 @@ public enum BackupLocation {
   /** The S3 bucket, under the prefix that {@code CLUSTER_NAME} names. */
   S3_PREFIX;
 
-  /**
-   * Chooses where to store the pre-restore backup.
-   *
-   * @param wantsBackup whether the user wants a backup; false with {@code --no-backup}
-   * @param prefixBelongsToCluster a check that the S3 prefix belongs to the target cluster (see
-   *     {@link #prefixBelongsToCluster}). It is only run if the answer matters
-   */
+  /** Chooses the location. The check of the S3 prefix is only run if its result matters. */
   public static BackupLocation choose(
       ClusterComparison comparison, boolean wantsBackup, Task<Boolean> prefixBelongsToCluster)
       throws IOException, InterruptedException {

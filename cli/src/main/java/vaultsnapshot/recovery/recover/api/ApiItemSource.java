@@ -26,10 +26,7 @@ public final class ApiItemSource {
   private final Predicate<String> recordAndTestPath;
   private final Predicate<String> isLeftOut;
 
-  /**
-   * Whether {@code --to} sends the items to another path. It is computed once, because it is needed
-   * for each item, and a request can have 100,000 paths.
-   */
+  /** Computed once, because each item needs it, and a request can have 100,000 paths. */
   private final boolean hasOtherTarget;
 
   /**
@@ -65,20 +62,13 @@ public final class ApiItemSource {
     return new SourceAndTargetProducts(namespace().isOpenBao(), liveMount.api().isOpenBao());
   }
 
-  /**
-   * Returns the requested paths, relative to the mount. A request for the mount itself is an empty
-   * string.
-   */
+  /** Returns the requested paths, relative to the mount. The mount itself is an empty string. */
   public List<String> requestedNames() {
     return selection.paths().stream()
         .map(path -> path.path().substring(mount.pathText().length()))
         .toList();
   }
 
-  /**
-   * Returns whether a requested path starts with this prefix, or this prefix starts with a
-   * requested path.
-   */
   public boolean overlapsRequestedPath(String prefix) {
     return requestedNames().stream()
         .anyMatch(name -> name.startsWith(prefix) || prefix.startsWith(name));
@@ -99,9 +89,7 @@ public final class ApiItemSource {
     return selection.hasExactPath(mount.pathText() + name);
   }
 
-  /**
-   * Returns whether {@code --to} sends the items to another path than they have in the snapshot.
-   */
+  /** Returns whether {@code --to} sends the items to another path. */
   public boolean hasOtherTarget() {
     return hasOtherTarget;
   }
@@ -116,9 +104,7 @@ public final class ApiItemSource {
     return wantedPaths.getFirst().targetOf(path).substring(liveMount.fullPath().length());
   }
 
-  /**
-   * Returns an item's path in the snapshot for use in messages, relative to the user's namespace.
-   */
+  /** Returns an item's path in the snapshot, relative to the user's namespace. */
   public String displayPath(String name) {
     return request.displayPath(mount.pathText() + name);
   }

@@ -20,15 +20,11 @@ public interface ApiItems {
    */
   void read(Receiver<ApiItem> receiver) throws IOException, InterruptedException;
 
-  /**
-   * Returns whether items can depend on earlier ones, and must therefore be written one at a time,
-   * in order.
-   */
+  /** Returns true if items can depend on earlier ones, which rules out parallel writes. */
   default boolean mustBeWrittenInOrder() {
     return false;
   }
 
-  /** Returns whether writing an item can make concurrent requests fail. */
   default boolean mayBreakConcurrentRequests(ApiItem item) {
     return false;
   }
@@ -41,15 +37,10 @@ public interface ApiItems {
     return List.of();
   }
 
-  /**
-   * Fails if the engine's current settings would make the writes destroy more than the plan shows.
-   */
+  /** Fails if the engine's current settings would make the writes destroy more than planned. */
   default void requirePlannedSettings() throws IOException, InterruptedException {}
 
-  /**
-   * Returns the notice that says what the API can't recover if the original engine is gone, such as
-   * older KV versions.
-   */
+  /** Says what the API can't recover if the original engine is gone, such as older KV versions. */
   default Optional<PlanNotice> noticeIfEngineIsGone() {
     return Optional.empty();
   }

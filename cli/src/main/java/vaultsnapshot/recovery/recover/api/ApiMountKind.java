@@ -22,10 +22,7 @@ public enum ApiMountKind {
   IDENTITY("entity/", "group/", "entity-alias/"),
   SYSTEM("policies/", "workflows/", "quotas/", "mounts/", "auth/", Autopilot.API_PATH);
 
-  /**
-   * The paths that the API can write, relative to the mount. An entry that is empty or ends with a
-   * slash is a prefix, and any other entry is a single item.
-   */
+  /** An entry that is empty or ends with a slash is a prefix. Any other is a single item. */
   @SuppressWarnings("ImmutableEnumChecker") // List.of makes an immutable list.
   private final List<String> paths;
 
@@ -47,17 +44,13 @@ public enum ApiMountKind {
     };
   }
 
-  /** Returns whether the API can write the item with this path below the mount. */
   public boolean canWrite(String name) {
     return paths.stream()
         .anyMatch(path ->
             (path.isEmpty() || path.endsWith("/")) ? name.startsWith(path) : name.equals(path));
   }
 
-  /**
-   * Returns whether the API can write the item at this path, or any item under it. The path is
-   * relative to the mount, and its trailing slash is optional.
-   */
+  /** Like {@link #canWrite}, but also for a prefix, whose trailing slash is optional. */
   public boolean canWriteAtOrBelow(String name) {
     String prefix = (name.isEmpty() || name.endsWith("/")) ? name : name + "/";
     return canWrite(name) || paths.stream().anyMatch(path -> path.startsWith(prefix));
@@ -82,9 +75,8 @@ public enum ApiMountKind {
     if (source.hasOtherTarget()) {
       throw new InvalidInputException("--to doesn't work for entities and groups");
     }
-    for (Identity identity :
-        IdentityStore.read(source.older.snapshot(), source.older.storagePrefixOf(source.mount))
-            .all()) {
+    String prefix = source.older.storagePrefixOf(source.mount);
+    for (Identity identity : IdentityStore.read(source.older.snapshot(), prefix).all()) {
       identity.itemPaths().forEach(source::recordAndTestWanted);
     }
   }

@@ -14,14 +14,17 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.apply.StepWriter;
 import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
+import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.recover.model.PlanDraft;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
 import vaultsnapshot.recovery.write.api.OperatorAccess;
 import vaultsnapshot.recovery.write.api.Policies;
@@ -48,13 +51,7 @@ public final class ApiSteps {
 
   @FunctionalInterface
   interface Action {
-    /**
-     * Handles one item.
-     *
-     * @param key the item's path, in the form that {@link PlanDraft} uses as a key
-     * @param compare compares the item with the running cluster, with new requests each time that
-     *     it runs
-     */
+    /** Handles the item with this {@link PlanDraft} key. Each run of the task sends requests. */
     void run(String key, Task<LiveComparison> compare) throws IOException, InterruptedException;
   }
 
@@ -91,12 +88,7 @@ public final class ApiSteps {
     missingEngines.put(mount.liveMount().fullPath(), mount);
   }
 
-  /**
-   * Returns the steps that enable missing engines and write the collected items.
-   *
-   * @param changes the plan's changes that need no pause, by the keys that their items have in
-   *     {@code draft}
-   */
+  /** Returns the steps for the changes that need no pause, which are given by draft key. */
   public List<WriteStep> build(
       PlanDraft draft, Map<String, PlannedChange> changes, Task<OperatorAccess> operatorAccess)
       throws IOException, InterruptedException {
@@ -108,39 +100,40 @@ public final class ApiSteps {
             .filter(change -> change.getKey().startsWith(path))
             .min(Map.Entry.comparingByKey())
             .ifPresent(firstChange -> steps.add(mount.createStep(firstChange.getValue()))));
-    Map<String, PlannedChange> pendingItems = new HashMap<>(changes);
-    for (Map.Entry<String, Policy> policy : policies.entrySet()) {
-      PlannedChange change = pendingItems.remove(policy.getKey());
+
+    // Each change is claimed by the first step that has its key. Identities remain unclaimed.
+    Map<String, PlannedChange> unclaimed = new HashMap<>(changes);
+    for (Map.Entry<String, Policy> entry : policies.entrySet()) {
+      Policy policy = entry.getValue();
+      PlannedChange change = unclaimed.remove(entry.getKey());
       if (change != null) {
-        WriteProbe probe =
-            new ComparedItem(
-                draft.differenceOf(policy.getKey()), policy.getValue().compare(), false);
-        steps.addAll(
-            Policies.steps(policy.getValue().namespace(), change, probe, operatorAccess.run()));
+        Difference planned = draft.differenceOf(entry.getKey());
+        WriteProbe probe = new ComparedItem(planned, policy.compare(), /* isInNewEngine= */ false);
+        steps.addAll(Policies.steps(policy.namespace(), change, probe, operatorAccess.run()));
       }
     }
+
     for (ItemGroup group : groups) {
-      Map<String, PlannedChange> groupChanges = new HashMap<>();
-      group
-          .keys()
-          .forEach(key ->
-              Optional.ofNullable(pendingItems.remove(key))
-                  .ifPresent(change -> groupChanges.put(key, change)));
-      if (!groupChanges.isEmpty()) {
-        steps.add(
-            new WriteStep(
-                    group.phase(),
-                    group.namespace(),
-                    List.copyOf(groupChanges.values()),
-                    writer -> write(group, groupChanges.keySet(), draft, writer))
-                .withSeparablePaths(
-                    groupChanges.keySet().stream()
-                        .filter(group.isSeparable())
-                        .map(PlanDraft::pathOf)
-                        .collect(Collectors.toSet())));
+      Map<String, PlannedChange> claimed = new HashMap<>();
+      for (String key : group.keys()) {
+        Optional.ofNullable(unclaimed.remove(key)).ifPresent(change -> claimed.put(key, change));
+      }
+      if (!claimed.isEmpty()) {
+        steps.add(stepOf(group, claimed, draft));
       }
     }
     return steps;
+  }
+
+  private WriteStep stepOf(ItemGroup group, Map<String, PlannedChange> changes, PlanDraft draft) {
+    Set<String> keys = changes.keySet();
+    Stream<FullPath> separable = keys.stream().filter(group.isSeparable()).map(PlanDraft::pathOf);
+    return new WriteStep(
+            group.phase(),
+            group.namespace(),
+            List.copyOf(changes.values()),
+            writer -> write(group, keys, draft, writer))
+        .withSeparablePaths(separable.collect(Collectors.toSet()));
   }
 
   private void write(ItemGroup group, Set<String> keys, PlanDraft draft, StepWriter writer)
@@ -154,15 +147,14 @@ public final class ApiSteps {
       return;
     }
     Set<String> pendingItems = new ConcurrentSkipListSet<>(keys);
-    group
-        .reader()
-        .forEach(
-            writer,
-            (key, compare) -> {
-              if (pendingItems.remove(key) && writer.includes(PlanDraft.pathOf(key))) {
-                new ComparedItem(draft.differenceOf(key), compare, newEngine.isPresent())
-                    .write(PlanDraft.pathOf(key), writer);
-              }
-            });
+    Action write =
+        (key, compare) -> {
+          FullPath path = PlanDraft.pathOf(key);
+          if (pendingItems.remove(key) && writer.includes(path)) {
+            new ComparedItem(draft.differenceOf(key), compare, newEngine.isPresent())
+                .write(path, writer);
+          }
+        };
+    group.reader().forEach(writer, write);
   }
 }

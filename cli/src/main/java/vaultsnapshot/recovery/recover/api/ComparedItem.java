@@ -20,16 +20,13 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 final class ComparedItem implements WriteProbe {
   private final Difference plannedDifference;
   private final Task<LiveComparison> comparer;
+
+  /** If this run enables the engine, the plan compared nothing, so the item must be missing. */
   private final boolean isInNewEngine;
+
   private Optional<Difference> expectedDifference;
   private Difference lastDifference = Difference.MISSING;
 
-  /**
-   * Creates the check and the write for one item.
-   *
-   * @param isInNewEngine whether this run enables the item's engine. The plan had nothing to
-   *     compare with in that case, so the item is only written if it is missing
-   */
   ComparedItem(Difference plannedDifference, Task<LiveComparison> comparer, boolean isInNewEngine) {
     this.plannedDifference = plannedDifference;
     this.comparer = comparer;

@@ -20,10 +20,7 @@ import vaultsnapshot.recovery.write.api.LiveMount;
 final class DefaultIssuer {
   private final LiveMount liveMount;
   private final LiveIssuers liveIssuers;
-
-  /** The mount's {@code config/issuers} in the snapshot. */
   private final JsonObject snapshotConfig;
-
   private final boolean wasUnsetDuringPlanning;
 
   DefaultIssuer(LiveMount liveMount, LiveIssuers liveIssuers, JsonObject snapshotConfig)
@@ -34,7 +31,6 @@ final class DefaultIssuer {
     this.wasUnsetDuringPlanning = !liveMount.exists() || idIn(readConfig()).isEmpty();
   }
 
-  /** Returns the default issuer's ID in a {@code config/issuers}, if it has one. */
   static Optional<String> idIn(JsonObject config) {
     return Json.text(config, "default").filter(id -> !id.isEmpty());
   }
@@ -51,9 +47,7 @@ final class DefaultIssuer {
     return idIn(readConfig());
   }
 
-  /**
-   * Returns the snapshot's {@code config/issuers}, with this issuer's current ID as the default.
-   */
+  /** Returns the snapshot's configuration, with this issuer's live ID as the default. */
   JsonObject configFor(StoredIssuer issuer) throws ExplainedException {
     String id =
         liveIssuers

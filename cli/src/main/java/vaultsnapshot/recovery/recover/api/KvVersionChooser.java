@@ -43,8 +43,8 @@ final class KvVersionChooser implements KvSecretReader.SecretFilter {
     if (!recordAndTestWanted(name)) {
       return Optional.empty();
     }
-    boolean needsValue =
-        source.request.version().isPresent() || source.request.secretChoice().isLimitedToFields();
+    Optional<Long> version = source.request.version();
+    boolean needsValue = version.isPresent() || source.request.secretChoice().isLimitedToFields();
     if (secret.currentVersion() == 0 && !needsValue) {
       versionlessSecrets.put(name, secret.settings());
       return Optional.empty();
@@ -53,7 +53,6 @@ final class KvVersionChooser implements KvSecretReader.SecretFilter {
       deletedNames.add(name);
       return Optional.empty();
     }
-    Optional<Long> version = source.request.version();
     Optional<String> reason =
         KvSecretReader.unreadableVersionMessage(source.displayPath(name), secret, version);
     if (reason.isPresent()) {

@@ -59,10 +59,7 @@ final class LiveIssuers {
 
   /** Returns whether the issuer exists together with its private key. */
   boolean hasKeyOf(StoredIssuer issuer) {
-    return !find(issuer)
-        .flatMap(liveIssuer -> Json.text(liveIssuer, "key_id"))
-        .orElse("")
-        .isEmpty();
+    return !find(issuer).flatMap(live -> Json.text(live, "key_id")).orElse("").isEmpty();
   }
 
   /** Translates an issuer's ID in the snapshot. Returns empty if the cluster lacks that issuer. */
@@ -77,8 +74,7 @@ final class LiveIssuers {
   }
 
   /**
-   * Returns the issuer's {@code manual_chain} with the IDs that its issuers have in the running
-   * cluster, or empty if one of them is missing.
+   * Translates the issuer's {@code manual_chain}. Returns empty if the cluster lacks a CA in it.
    */
   Optional<List<String>> liveChainOf(StoredIssuer issuer) {
     List<String> chain =

@@ -27,18 +27,14 @@ final class MissingEngine {
 
   private final LiveMount liveMount;
   private final Mount storedMount;
+
+  /** Relative to the user's namespace, so it differs from the mount's path in another one. */
   private final String shownPath;
+
   private Optional<FullPath> pathInPlan = Optional.empty();
   private boolean mayHaveEnabled;
   private boolean isEnabled;
 
-  /**
-   * Describes the engine to enable.
-   *
-   * @param liveMount the mount to create in the running cluster, with its type and options from the
-   *     snapshot
-   * @param shownPath the new mount's path, relative to the user's namespace
-   */
   MissingEngine(LiveMount liveMount, Mount storedMount, String shownPath) {
     this.liveMount = liveMount;
     this.storedMount = storedMount;
@@ -106,8 +102,7 @@ final class MissingEngine {
     if (liveMount.isVersioned()
         && !PollingClock.REAL_TIME.pollUntil(
             READY_TIMEOUT, () -> liveMount.read("config").isPresent())) {
-      // The engine still isn't ready. Send the request once more, so that it throws with Vault's
-      // error message.
+      // Send the request once more, so that it throws with Vault's error message.
       liveMount.read("config");
     }
     return WriteProbe.DONE;
@@ -123,7 +118,6 @@ final class MissingEngine {
         || liveMount.api().readIfAllowed("sys/mounts").has(liveMount.path());
   }
 
-  /** Enables the engine with its stored type, options and settings. */
   private void enable() throws IOException, InterruptedException {
     JsonObject body =
         Json.of(

@@ -46,7 +46,10 @@ final class MountItemPlanner {
   private final ApiSteps steps;
   private final RecoverComparedPaths comparedPaths;
   private final NamespacedMount mount;
+
+  /** The mount that receives the items. If it doesn't exist, the plan enables it. */
   private final LiveMount liveMount;
+
   private final ApiMountKind kind;
   private final Selection selection;
   private final ApiItemSource source;
@@ -71,11 +74,6 @@ final class MountItemPlanner {
       List<Note> writeNotices,
       List<Note> driftNotices) {}
 
-  /**
-   * Prepares to plan some paths of a mount in the snapshot.
-   *
-   * @param liveMount the mount that receives the items. If it doesn't exist, the plan enables it
-   */
   MountItemPlanner(
       RecoveryRequest request,
       SnapshotMounts older,
@@ -245,12 +243,11 @@ final class MountItemPlanner {
     }
     if (isEngineLost()) {
       boolean canRecoverWhole = liveMounts.isOriginalNamespace(source.older, mount.namespace());
-      Optional<PlanNotice> lossNotice = items.noticeIfEngineIsGone();
-      if (lossNotice.isPresent()) {
-        notices.add(
-            canRecoverWhole
-                ? lossNotice.get().noteAbout(livePath())
-                : lossNotice.get().noteAbout(livePath(), PlanNotice.IN_OTHER_NAMESPACE));
+      Optional<PlanNotice> loss = items.noticeIfEngineIsGone();
+      if (loss.isPresent() && canRecoverWhole) {
+        notices.add(loss.get().noteAbout(livePath()));
+      } else if (loss.isPresent()) {
+        notices.add(loss.get().noteAbout(livePath(), PlanNotice.IN_OTHER_NAMESPACE));
       }
     }
     return notices;
@@ -286,11 +283,9 @@ final class MountItemPlanner {
   private void addStep(List<ApiItem> settings) {
     List<String> settingKeys = settings.stream().map(reader::keyOf).toList();
     Predicate<String> isSecret = key -> kind == ApiMountKind.KV && !settingKeys.contains(key);
-    List<String> issuerKeys =
-        writtenKeys.stream()
-            .filter(
-                key -> kind == ApiMountKind.PKI && key.startsWith(liveMount.fullPath() + "issuer/"))
-            .toList();
+    String issuerPrefix = liveMount.fullPath() + "issuer/";
+    Predicate<String> isIssuer = key -> kind == ApiMountKind.PKI && key.startsWith(issuerPrefix);
+    List<String> issuerKeys = writtenKeys.stream().filter(isIssuer).toList();
     steps.add(
         new ApiSteps.ItemGroup(
             kind == ApiMountKind.SYSTEM ? Phase.SYSTEM : Phase.DATA,

@@ -17,11 +17,8 @@ import vaultsnapshot.recovery.write.api.ApiItem;
  */
 record MountItemReader(ApiItemSource source, ApiItems items) {
   /**
-   * Passes each wanted item to two callbacks.
-   *
-   * @param onRead the first callback, which runs on the calling thread
-   * @param action the second callback, which runs for several items in parallel, unless they depend
-   *     on or disturb each other
+   * Runs {@code onRead} for each item on the calling thread, and then {@code action}. The actions
+   * run in parallel, unless the items depend on or disturb each other.
    */
   void forEach(Consumer<ApiItem> onRead, Receiver<ApiItem> action)
       throws IOException, InterruptedException {
@@ -44,9 +41,7 @@ record MountItemReader(ApiItemSource source, ApiItems items) {
     }
   }
 
-  /**
-   * Returns an item's key in the {@link PlanDraft}, which is based on the path it is written to.
-   */
+  /** Returns an item's key in the {@link PlanDraft}, which is based on its target path. */
   String keyOf(ApiItem item) {
     return source.liveMount.fullPath() + source.targetOf(item.name()) + item.sharedPathSuffix();
   }

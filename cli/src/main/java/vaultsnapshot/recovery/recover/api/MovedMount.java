@@ -8,6 +8,7 @@ import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
@@ -17,15 +18,7 @@ import vaultsnapshot.recovery.write.api.LiveMounts;
 import vaultsnapshot.recovery.write.api.Remount;
 
 /** Plans to move a mount back to the path that it has in the snapshot. */
-final class MovedMount {
-
-  private final RecoveryRequest request;
-  private final NamespacedMount mount;
-
-  MovedMount(RecoveryRequest request, NamespacedMount mount) {
-    this.request = request;
-    this.mount = mount;
-  }
+record MovedMount(RecoveryRequest request, NamespacedMount mount) {
 
   LiveComparison compare() throws IOException, InterruptedException {
     LiveMounts mounts = new LiveMounts(request.api());
@@ -44,22 +37,17 @@ final class MovedMount {
           Difference.notWrittenBecause(ItemProblem.MOUNT_PATH_TAKEN.noteAbout(currentPath)));
     }
     if (request.allowsOverwrite() && hasIssuedOperatorToken(liveMount)) {
-      return LiveComparison.withoutWrite(
-          Difference.of(
-              State.WONT_WRITE,
-              List.of(
-                  ItemProblem.TOKEN_LOSES_MOUNT.noteAbout(currentPath),
-                  ItemProblem.NEEDS_OTHER_TOKEN.note())));
+      Note problem = ItemProblem.TOKEN_LOSES_MOUNT.noteAbout(currentPath);
+      List<Note> reasons = List.of(problem, ItemProblem.NEEDS_OTHER_TOKEN.note());
+      return LiveComparison.withoutWrite(Difference.of(State.WONT_WRITE, reasons));
     }
-    return new LiveComparison(
-        Difference.of(
-                State.WOULD_DESTROY_VALUE,
-                List.of(
-                    SideEffect.MOVES_MOUNT.noteAbout(currentPath),
-                    SideEffect.REVOKES_LEASES.note()))
+    List<Note> effects =
+        List.of(SideEffect.MOVES_MOUNT.noteAbout(currentPath), SideEffect.REVOKES_LEASES.note());
+    Difference difference =
+        Difference.of(State.WOULD_DESTROY_VALUE, effects)
             .withWrittenPaths(List.of(currentPath))
-            .withLiveValuesHashed(currentPath),
-        () -> Remount.move(liveMount, mount));
+            .withLiveValuesHashed(currentPath);
+    return new LiveComparison(difference, () -> Remount.move(liveMount, mount));
   }
 
   private boolean hasIssuedOperatorToken(LiveMount liveMount)

@@ -40,15 +40,10 @@ public final class PkiItems implements ApiItems {
   private final PkiRoles roles;
 
   /**
-   * Creates the items of one PKI engine.
+   * Creates the items from the engine's records that match {@link #RECORD_KEY_PATTERN}.
    *
-   * @param records the engine's storage records in the snapshot that match {@link
-   *     #RECORD_KEY_PATTERN}
-   * @param isWanted tests whether to read the item with a given name, as {@link
-   *     ApiItemSource#recordAndTestWanted} does
-   * @param isSelected tests whether this run tries to recover the item with a given name, as {@link
-   *     ApiItemSource#selects} does
-   * @param oldPath the engine's path in the snapshot
+   * @param isWanted records that the snapshot has an item, and tests whether to read it here
+   * @param isSelected tests whether this run recovers an item, through the API or in a pause
    */
   PkiItems(
       Map<String, JsonObject> records,
@@ -92,10 +87,7 @@ public final class PkiItems implements ApiItems {
         && !source.isRequestedByExactPath(name);
   }
 
-  /**
-   * Returns the records whose storage keys start with a prefix, keyed by the rest of the storage
-   * key.
-   */
+  /** Returns the records under a prefix, by the rest of their storage keys. */
   static Map<String, JsonObject> recordsUnder(Map<String, JsonObject> records, String prefix) {
     Map<String, JsonObject> recordsByName = new TreeMap<>();
     records.forEach((name, record) -> {
@@ -127,43 +119,37 @@ public final class PkiItems implements ApiItems {
   @Override
   public List<ApiItem> settings() {
     List<ApiItem> items = new ArrayList<>();
-    for (Map.Entry<String, String> apiAndStorageName :
-        new TreeMap<>(PkiComparer.SETTINGS_KEYS_BY_API_PATH).entrySet()) {
-      JsonObject wantedSettings =
-          PkiComparer.toApiSettings(records.getOrDefault(apiAndStorageName.getValue(), Json.of()));
-      ApiItem item =
-          PkiComparer.settingsItem(liveMount, apiAndStorageName.getKey(), wantedSettings);
-      items.add(
-          apiAndStorageName.getKey().equals(OneWaySettings.PKI_CLUSTER_CONFIG_PATH)
-              ? withUnremovableUrlsKept(item, wantedSettings)
-              : item);
-    }
+    new TreeMap<>(PkiComparer.SETTINGS_KEYS_BY_API_PATH)
+        .forEach((path, key) -> {
+          JsonObject wanted = PkiComparer.toApiSettings(records.getOrDefault(key, Json.of()));
+          ApiItem item = PkiComparer.settingsItem(liveMount, path, wanted);
+          if (path.equals(OneWaySettings.PKI_CLUSTER_CONFIG_PATH)) {
+            String name = item.name();
+            ApiItem.Comparer comparer = targetPath -> compareKeepingUrls(name, wanted, targetPath);
+            item = new ApiItem(name, comparer, item.differenceInNewEngine());
+          }
+          items.add(item);
+        });
     return items;
   }
 
   /**
-   * Wraps the item for {@code config/cluster}, whose URLs the API can't unset. A URL that the
-   * snapshot doesn't have keeps its current value, and is reported as needing {@code --exact}.
+   * The API can't unset the URLs in {@code config/cluster}. So a URL that the snapshot doesn't have
+   * keeps its current value, and is reported as needing {@code --exact}.
    */
-  private ApiItem withUnremovableUrlsKept(ApiItem item, JsonObject wantedSettings) {
-    return new ApiItem(
-        item.name(),
-        target -> {
-          JsonObject currentSettings = liveMount.read(target).orElse(Json.of());
-          JsonObject writableSettings = wantedSettings.deepCopy();
-          List<Note> problems = new ArrayList<>();
-          for (String field : OneWaySettings.urlFieldsToUnset(wantedSettings, currentSettings)) {
-            writableSettings.add(field, currentSettings.get(field));
-            problems.add(ItemProblem.NEEDS_EXACT.note(field));
-          }
-          LiveComparison comparison =
-              new JsonItem(writableSettings, FieldRules.forApiFormat())
-                  .asSettings(item.name(), liveMount)
-                  .comparer()
-                  .compare(target);
-          return comparison.withDifference(comparison.difference().withProblems(problems));
-        },
-        item.differenceInNewEngine());
+  private LiveComparison compareKeepingUrls(String name, JsonObject wanted, String targetPath)
+      throws IOException, InterruptedException {
+    JsonObject current = liveMount.read(targetPath).orElse(Json.of());
+    JsonObject writable = wanted.deepCopy();
+    List<Note> problems = new ArrayList<>();
+    for (String field : OneWaySettings.urlFieldsToUnset(wanted, current)) {
+      writable.add(field, current.get(field));
+      problems.add(ItemProblem.NEEDS_EXACT.note(field));
+    }
+
+    ApiItem item = new JsonItem(writable, FieldRules.forApiFormat()).asSettings(name, liveMount);
+    LiveComparison comparison = item.comparer().compare(targetPath);
+    return comparison.withDifference(comparison.difference().withProblems(problems));
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.util.Optional;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.snapshot.products.ProductOptions;
@@ -17,18 +18,8 @@ import vaultsnapshot.recovery.write.api.PkiComparer;
 import vaultsnapshot.recovery.write.api.SourceAndTargetProducts;
 
 /** The roles of a PKI engine. Each refers to its issuer by name, by ID, or as {@code default}. */
-final class PkiRoles {
-
-  private final LiveMount liveMount;
-  private final SourceAndTargetProducts products;
-  private final CertificateAuthorities authorities;
-
-  PkiRoles(
-      LiveMount liveMount, SourceAndTargetProducts products, CertificateAuthorities authorities) {
-    this.liveMount = liveMount;
-    this.products = products;
-    this.authorities = authorities;
-  }
+record PkiRoles(
+    LiveMount liveMount, SourceAndTargetProducts products, CertificateAuthorities authorities) {
 
   ApiItem item(String name, JsonObject storedRole) {
     JsonObject role = PkiComparer.toApiRole(storedRole);
@@ -58,12 +49,13 @@ final class PkiRoles {
           liveMount.write(target, wantedRole);
         };
     Optional<JsonObject> currentRole = liveMount.read(target);
+    Difference ifMissing = authorities.differenceIfMissing(issuerRef);
     if (currentRole.isEmpty()) {
-      return new LiveComparison(authorities.differenceIfMissing(issuerRef), write);
+      return new LiveComparison(ifMissing, write);
     }
-    if (liveIssuerRef.isEmpty()
-        && authorities.differenceIfMissing(issuerRef).state() == State.WONT_WRITE) {
-      return LiveComparison.withoutWrite(authorities.differenceIfMissing(issuerRef));
+    // An existing role is refused too if its issuer will still be missing after this run.
+    if (liveIssuerRef.isEmpty() && ifMissing.state() == State.WONT_WRITE) {
+      return LiveComparison.withoutWrite(ifMissing);
     }
     return new LiveComparison(PkiComparer.differenceOfRole(currentRole.get(), wantedRole), write);
   }

@@ -55,46 +55,36 @@ public final class PlannedLiveVersion implements PlannedRun<PlannedLiveVersion> 
   /** Compares the request's live version with the secret's current value, and changes nothing. */
   public static PlannedLiveVersion planFor(RecoveryRequest request, LiveSecretReader secretReader)
       throws IOException, InterruptedException {
-    SecretChoice.LiveVersion wantedVersion = request.secretChoice().liveVersion().orElseThrow();
+    SecretChoice.LiveVersion wanted = request.secretChoice().liveVersion().orElseThrow();
+    long number = wanted.number();
     List<KvVersion> versions = secretReader.listVersions();
     if (versions.isEmpty()) {
-      return refusedPlan(
-          request,
-          secretReader,
-          ItemProblem.LIVE_VERSION_MISSING.noteAbout(secretReader.path(), wantedVersion.number()));
+      Note reason = ItemProblem.LIVE_VERSION_MISSING.noteAbout(secretReader.path(), number);
+      return refusedPlan(request, secretReader, reason);
     }
-    Optional<KvVersion> version = versions.stream().filter(wantedVersion::matches).findFirst();
+    Optional<KvVersion> version = versions.stream().filter(wanted::matches).findFirst();
     if (version.isPresent() && version.get().state() == KvVersion.State.DELETED) {
-      return refusedPlan(
-          request, secretReader, ItemProblem.LIVE_VERSION_DELETED.note(wantedVersion.number()));
+      return refusedPlan(request, secretReader, ItemProblem.LIVE_VERSION_DELETED.note(number));
     }
-    Optional<JsonObject> value =
-        version.filter(KvVersion::isReadable).isPresent()
-            ? secretReader.read(wantedVersion.number())
-            : Optional.empty();
+
+    boolean isReadable = version.filter(KvVersion::isReadable).isPresent();
+    Optional<JsonObject> value = isReadable ? secretReader.read(number) : Optional.empty();
     if (value.isEmpty()) {
-      return refusedPlan(
-          request, secretReader, ItemProblem.LIVE_VERSION_MISSING.note(wantedVersion.number()));
+      return refusedPlan(request, secretReader, ItemProblem.LIVE_VERSION_MISSING.note(number));
     }
     List<String> missingFields = request.secretChoice().fieldsMissingFrom(value.get());
-    return missingFields.isEmpty()
-        ? planComparedVersion(
-            request.withLiveVersion(version.orElseThrow()),
-            secretReader,
-            version.orElseThrow(),
-            value.get())
-        : refusedPlan(
-            request, secretReader, ItemProblem.FIELDS_NOT_IN_VERSION.noteWithValues(missingFields));
+    if (!missingFields.isEmpty()) {
+      Note reason = ItemProblem.FIELDS_NOT_IN_VERSION.noteWithValues(missingFields);
+      return refusedPlan(request, secretReader, reason);
+    }
+    KvVersion found = version.orElseThrow();
+    return planComparedVersion(request.withLiveVersion(found), secretReader, found, value.get());
   }
 
   private static PlannedLiveVersion refusedPlan(
       RecoveryRequest request, LiveSecretReader secretReader, Note reason) {
-    return new PlannedLiveVersion(
-        request,
-        secretReader,
-        List.of(),
-        List.of(new Skip(secretReader.path(), Skip.Category.FAILED, reason)),
-        0);
+    List<Skip> skips = List.of(new Skip(secretReader.path(), Skip.Category.FAILED, reason));
+    return new PlannedLiveVersion(request, secretReader, /* steps= */ List.of(), skips, 0);
   }
 
   private static PlannedLiveVersion planComparedVersion(
@@ -110,12 +100,10 @@ public final class PlannedLiveVersion implements PlannedRun<PlannedLiveVersion> 
     Difference difference = comparisonTask.run().difference();
     Decision decision = Decision.of(difference, /* isNamed= */ true, request.allowsOverwrite());
     if (!decision.writes()) {
+      List<Skip> skips = decision.skipsAt(secretReader.path());
+      int unchanged = decision.willMatchSnapshot() ? 1 : 0;
       return new PlannedLiveVersion(
-          request,
-          secretReader,
-          List.of(),
-          decision.skipsAt(secretReader.path()),
-          decision.willMatchSnapshot() ? 1 : 0);
+          request, secretReader, /* steps= */ List.of(), skips, unchanged);
     }
     ComparedItem item = new ComparedItem(difference, comparisonTask, /* isInNewEngine= */ false);
     WriteProbe probe =

@@ -38,10 +38,7 @@ record StoredIssuer(
     @SerializedName("not_after_behavior") Optional<Long> notAfter,
     @SerializedName("revocation_signature_algorithm") Optional<Long> signature,
     Optional<Boolean> revoked) {
-  /**
-   * The known fields of an issuer's storage record: first those that are recovered, and then those
-   * that the server computes. Any other field is reported as unsupported.
-   */
+  /** Any other field of an issuer's storage record is reported as unsupported. */
   private static final Set<String> KNOWN_FIELDS =
       Set.of(
           "name",
@@ -53,6 +50,7 @@ record StoredIssuer(
           "revocation_signature_algorithm",
           "revoked",
           "aia_uris",
+          // The server computes the rest.
           "id",
           "ca_chain",
           "serial_number",
@@ -78,24 +76,15 @@ record StoredIssuer(
    */
   private static final Map<Long, String> SIGNATURE_ALGORITHMS =
       Map.of(
-          4L,
-          "SHA256WithRSA",
-          5L,
-          "SHA384WithRSA",
-          6L,
-          "SHA512WithRSA",
-          10L,
-          "ECDSAWithSHA256",
-          11L,
-          "ECDSAWithSHA384",
-          12L,
-          "ECDSAWithSHA512",
-          13L,
-          "SHA256WithRSAPSS",
-          14L,
-          "SHA384WithRSAPSS",
-          15L,
-          "SHA512WithRSAPSS");
+          4L, "SHA256WithRSA",
+          5L, "SHA384WithRSA",
+          6L, "SHA512WithRSA",
+          10L, "ECDSAWithSHA256",
+          11L, "ECDSAWithSHA384",
+          12L, "ECDSAWithSHA512",
+          13L, "SHA256WithRSAPSS",
+          14L, "SHA384WithRSAPSS",
+          15L, "SHA512WithRSAPSS");
 
   private static final long ED25519 = 16;
 
@@ -104,11 +93,7 @@ record StoredIssuer(
     certificate = certificate.strip();
   }
 
-  /**
-   * Returns the issuer's settings as the body of an API request, without {@code manual_chain}.
-   *
-   * @param entry the issuer's whole storage record
-   */
+  /** Returns the request body for the issuer's whole record, without {@code manual_chain}. */
   JsonObject settings(JsonObject entry, boolean forOpenBao) {
     JsonObject urls = Json.objectOrEmpty(entry, "aia_uris");
     JsonObject settings =
@@ -131,9 +116,7 @@ record StoredIssuer(
         FieldRules.forApiFormat()
             .ignore("issuer_id key_id certificate ca_chain manual_chain")
             .ignore("revoked revocation_time revocation_time_rfc3339");
-    // Don't compare the settings that the request leaves out, because the server chooses their
-    // values. They are either unset in the snapshot, or have a value that the server doesn't
-    // support.
+    // The server chooses the settings that the request omits as unset or unsupported.
     Stream.of("usage", "leaf_not_after_behavior", "revocation_signature_algorithm")
         .filter(name -> !settings.has(name))
         .forEach(rules::ignore);
@@ -141,10 +124,7 @@ record StoredIssuer(
         .withFieldsAbsentWhenUnset(List.of("enable_aia_url_templating"));
   }
 
-  /**
-   * Returns the notes about the issuer's stored fields and values that are lost, because {@link
-   * #settings} can't express them.
-   */
+  /** Lists the stored fields and values that are lost, because {@link #settings} omits them. */
   List<Note> omissionNotes(JsonObject entry, boolean forOpenBao) {
     List<String> lostFields = new ArrayList<>(StoredFields.findUnknownFields(KNOWN_FIELDS, entry));
     Set<String> knownUrlFields = new HashSet<>(URL_FIELDS);
@@ -152,13 +132,12 @@ record StoredIssuer(
     lostFields.addAll(
         StoredFields.findUnknownFields(knownUrlFields, Json.objectOrEmpty(entry, "aia_uris")));
 
-    if (signature
-        .filter(
-            number -> number != 0 && number != ED25519 && !SIGNATURE_ALGORITHMS.containsKey(number))
-        .isPresent()) {
+    long algorithm = signature.orElse(0L);
+    if (algorithm != 0 && algorithm != ED25519 && !SIGNATURE_ALGORITHMS.containsKey(algorithm)) {
       lostFields.add("revocation_signature_algorithm");
     }
-    if (usage.orElse(0L) >= 2L * Collections.max(USAGE_NAMES.keySet())) {
+    long firstUnknownUsageBit = 2L * Collections.max(USAGE_NAMES.keySet());
+    if (usage.orElse(0L) >= firstUnknownUsageBit) {
       lostFields.add("usage");
     }
     List<Note> notes = new ArrayList<>(OmissionReason.UNSUPPORTED_FIELDS.noteListIfAny(lostFields));

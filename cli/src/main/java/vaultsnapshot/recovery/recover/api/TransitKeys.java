@@ -9,7 +9,9 @@ import vaultsnapshot.recovery.compare.ItemDependencies;
 import vaultsnapshot.recovery.compare.LiveComparison;
 import vaultsnapshot.recovery.compare.ReferenceChange;
 import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PlanNotice;
+import vaultsnapshot.recovery.snapshot.LazyContent;
 import vaultsnapshot.recovery.snapshot.products.ProductOptions;
 import vaultsnapshot.recovery.snapshot.products.TransitBackups;
 import vaultsnapshot.recovery.tasks.Receiver;
@@ -19,14 +21,11 @@ import vaultsnapshot.recovery.write.api.TransitComparer;
 
 /** The keys of a transit engine, with all their versions. */
 final class TransitKeys implements ApiItems {
-
   private final ApiItemSource source;
-
   private final SourceAndTargetProducts products;
 
   TransitKeys(ApiItemSource source) throws IOException, InterruptedException {
     this.source = source;
-
     this.products = source.products();
   }
 
@@ -37,16 +36,17 @@ final class TransitKeys implements ApiItems {
             products.isTargetOpenBao(),
             (key, backup) -> {
               if (source.recordAndTestWanted("keys/" + key)) {
-                receiver.accept(
-                    new ApiItem(
-                            "keys/" + key,
-                            target -> compare(target, backup.read()),
-                            () -> TransitComparer.MISSING_KEY)
-                        .withOmissions(() ->
-                            products.lostOptionNotes(
-                                ProductOptions.TRANSIT, TransitComparer.policyOf(backup.read()))));
+                receiver.accept(item("keys/" + key, backup));
               }
             });
+  }
+
+  private ApiItem item(String name, LazyContent<JsonObject> backup) {
+    return new ApiItem(
+            name, target -> compare(target, backup.read()), () -> TransitComparer.MISSING_KEY)
+        .withOmissions(() ->
+            products.lostOptionNotes(
+                ProductOptions.TRANSIT, TransitComparer.policyOf(backup.read())));
   }
 
   private LiveComparison compare(String target, JsonObject backup)
@@ -54,10 +54,9 @@ final class TransitKeys implements ApiItems {
     LiveComparison key = TransitComparer.compare(source.liveMount, target, backup);
     if (key.difference().remarks().contains(ItemProblem.DIFFERENT_KEY.note())
         && !source.liveMount.uuid().equals(source.mount.uuid())) {
-      key =
-          LiveComparison.withoutWrite(
-              Difference.notWrittenBecause(
-                  ItemProblem.DIFFERENT_KEY.note(ItemProblem.IN_OTHER_MOUNT)));
+      // The write is already refused. Add that not even a pause could replace this key.
+      Note reason = ItemProblem.DIFFERENT_KEY.note(ItemProblem.IN_OTHER_MOUNT);
+      key = LiveComparison.withoutWrite(Difference.notWrittenBecause(reason));
     }
     Set<String> dependencies =
         ItemDependencies.externalKeyPathsOf(source.mount, TransitComparer.policyOf(backup));

@@ -34,16 +34,18 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.IdentityDifferences;
 import vaultsnapshot.recovery.write.IdentityRecords;
 
-/**
- * Turns the result of merging entities and groups into decisions, one for each entry of the plan.
- */
+/** Turns a merge of entities and groups into one {@link Decision} for each entry of the plan. */
 final class IdentityDecisions {
 
   private final RecoveryRequest request;
   private final FullPath mountPath;
   private final IdentityDifferences differences;
   private final PlanDraft draft;
+
+  /** The merge whose writes this run applies. */
   private final Outcome outcome;
+
+  /** Shows what only {@code --overwrite} would write. With that option, it is {@link #outcome}. */
   private final Outcome overwriteOutcome;
 
   /** The writes of {@code overwriteOutcome}, by the ID of the entity or group that they recover. */
@@ -63,13 +65,6 @@ final class IdentityDecisions {
     UNCHANGED
   }
 
-  /**
-   * Prepares the decisions for one namespace.
-   *
-   * @param outcome the merge whose writes this run applies
-   * @param overwriteOutcome a second merge, which shows what only {@code --overwrite} would write.
-   *     With that option, it is the same as the first merge
-   */
   IdentityDecisions(
       RecoveryRequest request,
       FullPath mountPath,
@@ -196,8 +191,6 @@ final class IdentityDecisions {
    * Adds decisions for the writes to other entities and groups, such as a child group, which stores
    * the link to its parent. Such a write gets its own plan entry only if it removes something: a
    * group that only gains a member is named in that member's entry.
-   *
-   * @return the IDs that each new decision covers, by its key in the draft
    */
   private Map<String, Set<String>> addUnrequestedDecisions(
       Collection<List<WantedWrite.EntityOrGroup>> writesByIdentity, Set<String> requestedPaths) {
@@ -276,12 +269,9 @@ final class IdentityDecisions {
       return !original.mfaMethodIds().isEmpty();
     }
     // With --overwrite, the merge itself reports the secrets that a pause leaves unchanged.
+    Optional<Identity> current = outcome.identitiesBefore().get(original.id());
     return !request.allowsOverwrite()
-        && outcome
-            .identitiesBefore()
-            .get(original.id())
-            .filter(original::hasMfaSecretsMissingFrom)
-            .isPresent();
+        && current.filter(original::hasMfaSecretsMissingFrom).isPresent();
   }
 
   private boolean leavesOutAliasIds(Identity original) {
@@ -355,10 +345,7 @@ final class IdentityDecisions {
         : referencesOfAliases(writes);
   }
 
-  /**
-   * Returns the references that the aliases gain and lose through these writes. Writes through the
-   * API neither bring back nor remove IDs, so only an alias can have a broken reference.
-   */
+  /** API writes neither recover nor remove IDs, so only an alias can have a broken reference. */
   private static ReferenceChange referencesOfAliases(List<WantedWrite.EntityOrGroup> writes) {
     Set<String> currentReferences = new HashSet<>();
     Set<String> wantedReferences = new HashSet<>();

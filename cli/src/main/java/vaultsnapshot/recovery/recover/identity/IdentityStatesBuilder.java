@@ -29,9 +29,7 @@ final class IdentityStatesBuilder {
   /** The namespace's auth methods in the snapshot, by UUID. */
   private final Map<String, MountState> oldAuthMethods = new HashMap<>();
 
-  /**
-   * The subset of {@link #oldAuthMethods} that the running cluster has, or gets back in this run.
-   */
+  /** Those of {@link #oldAuthMethods} that the running cluster may have, or this run recovers. */
   private final Map<String, MountState> currentAuthMethods = new HashMap<>();
 
   IdentityStatesBuilder(

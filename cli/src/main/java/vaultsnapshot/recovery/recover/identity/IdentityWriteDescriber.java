@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.recover.identity;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.Mark;
@@ -90,28 +91,26 @@ record IdentityWriteDescriber(
 
   /** Returns the groups that an entity joins, or the subgroups that a group regains. */
   private List<Identity> groupsGainedBy(Identity original) {
+    Optional<Identity> recovered = outcome.merged().identityAfterMerge(original);
+    if (recovered.isEmpty()) {
+      return List.of();
+    }
     return outcome
         .merged()
-        .identityAfterMerge(original)
-        .map(result ->
-            outcome
-                .merged()
-                .identitiesAfterMerge()
-                .groupsGainedSince(outcome.identitiesBefore(), result))
-        .orElse(List.of());
+        .identitiesAfterMerge()
+        .groupsGainedSince(outcome.identitiesBefore(), recovered.get());
   }
 
   /** Vault stores an entity's membership in the group, and a subgroup's in the subgroup. */
   private List<FullPath> writtenPaths(
       List<WantedWrite.EntityOrGroup> identityWrites, List<Identity> groups) {
-    Stream<WantedWrite.EntityOrGroup> writes =
-        identityWrites.stream().sorted(Comparator.comparing(write -> write.wanted().isEmpty()));
-    return Stream.concat(
-            writes.map(WantedWrite.EntityOrGroup::currentPath),
-            groups.stream()
-                .map(group ->
-                    mountPath.resolve(
-                        outcome.identitiesBefore().get(group.id()).orElse(group).path())))
-        .toList();
+    Stream<FullPath> pathsWithRemovalsLast =
+        identityWrites.stream()
+            .sorted(Comparator.comparing(write -> write.wanted().isEmpty()))
+            .map(WantedWrite.EntityOrGroup::currentPath);
+    Stream<String> groupPaths =
+        groups.stream()
+            .map(group -> outcome.identitiesBefore().get(group.id()).orElse(group).path());
+    return Stream.concat(pathsWithRemovalsLast, groupPaths.map(mountPath::resolve)).toList();
   }
 }

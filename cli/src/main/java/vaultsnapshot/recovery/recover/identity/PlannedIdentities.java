@@ -59,11 +59,7 @@ public record PlannedIdentities(
     }
   }
 
-  /**
-   * Returns the steps that write the entities and groups through the API.
-   *
-   * @param changes the plan's changes, by the keys of their decisions in the draft
-   */
+  /** Returns the steps that write through the API, given the plan's changes by draft key. */
   public List<WriteStep> steps(
       Map<String, PlannedChange> changes, OperatorAccess operator, DataApi api) {
     Map<String, List<PlannedChange>> changesById = new HashMap<>();

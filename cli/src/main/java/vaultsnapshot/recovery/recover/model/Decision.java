@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.recover.model;
 import java.util.List;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.compare.Difference;
+import vaultsnapshot.recovery.plan.FieldDiff;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.OmissionReason;
@@ -10,25 +11,16 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
-/**
- * What {@code recover} will do with an item, and how the item differs between the snapshot and the
- * running cluster.
- */
+/** What {@code recover} will do with an item, and how the item differs from the snapshot. */
 public record Decision(Action action, Difference difference) {
   public enum Action {
     ADD,
     REPLACE,
     /** The item differs, but the user hasn't asked to replace it. */
     KEEP_CURRENT,
-    /**
-     * The item needs no write. The decision's {@code Difference} can still list parts that aren't
-     * recovered.
-     */
+    /** The item needs no write, although parts of it may not be recoverable. */
     NONE,
-    /**
-     * The item needs no write, but Vault is going to delete it, for example after {@code
-     * delete_version_after}.
-     */
+    /** The item needs no write, but Vault will delete it, as after {@code delete_version_after}. */
     LET_EXPIRE,
     /** The item can't be written. The remarks of the decision's {@code Difference} say why. */
     REFUSE
@@ -75,10 +67,6 @@ public record Decision(Action action, Difference difference) {
     return action == Action.ADD || action == Action.REPLACE;
   }
 
-  /**
-   * Returns whether the plan tells the user that the cluster will have the snapshot's item after
-   * the run. That is the case unless the item is kept or refused.
-   */
   public boolean willMatchSnapshot() {
     return action != Action.KEEP_CURRENT && action != Action.REFUSE;
   }
@@ -89,32 +77,24 @@ public record Decision(Action action, Difference difference) {
    */
   public List<Skip> skipsAt(FullPath path) {
     Skip repairSkip = new Skip(path, Skip.Category.NEEDS_REPAIR, difference.problems());
+    List<FieldDiff> diffs = difference.fieldDiffs();
     return switch (action) {
       case ADD, REPLACE -> difference.problems().isEmpty() ? List.of() : List.of(repairSkip);
-      case NONE, LET_EXPIRE ->
-          List.of(
-              repairSkip,
-              new Skip(
-                  path,
-                  Skip.Category.OMITTED,
-                  difference.withOmissions(difference.remarks()).omissions()));
-      case KEEP_CURRENT ->
-          List.of(
-              new Skip(
-                  path,
-                  Skip.Category.KEPT,
-                  Stream.of(
-                          List.of(OmissionReason.DIFFERS.note()),
-                          difference.remarks(),
-                          difference.problems())
-                      .flatMap(List::stream)
-                      .filter(note ->
-                          !note.is(SideEffect.KEEPS_VERSION) && !note.is(SideEffect.REVERTS_WRITES))
-                      .toList(),
-                  difference.fieldDiffs()));
-      case REFUSE ->
-          List.of(
-              new Skip(path, Skip.Category.FAILED, difference.remarks(), difference.fieldDiffs()));
+      case NONE, LET_EXPIRE -> {
+        List<Note> omissionsAndRemarks = difference.withOmissions(difference.remarks()).omissions();
+        yield List.of(repairSkip, new Skip(path, Skip.Category.OMITTED, omissionsAndRemarks));
+      }
+      case KEEP_CURRENT -> List.of(new Skip(path, Skip.Category.KEPT, notesIfKept(), diffs));
+      case REFUSE -> List.of(new Skip(path, Skip.Category.FAILED, difference.remarks(), diffs));
     };
+  }
+
+  /** Leaves out two remarks that only describe the write, which doesn't happen. */
+  private List<Note> notesIfKept() {
+    return Stream.of(
+            List.of(OmissionReason.DIFFERS.note()), difference.remarks(), difference.problems())
+        .flatMap(List::stream)
+        .filter(note -> !note.is(SideEffect.KEEPS_VERSION) && !note.is(SideEffect.REVERTS_WRITES))
+        .toList();
   }
 }

@@ -11,9 +11,7 @@ import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
  * thread-safe.
  */
 public final class PathMatches {
-  /** The requested paths that match something in the snapshot. */
   private final Set<String> foundPaths = new HashSet<>();
-
   private final Set<String> usedExclusions = new HashSet<>();
 
   /** The requested paths that lack a trailing slash, although the snapshot has items below them. */
@@ -38,7 +36,6 @@ public final class PathMatches {
     return false;
   }
 
-  /** Marks the requested paths that cover an item as found in the snapshot. */
   public void markFound(Selection selection, String item) {
     selection.pathsSelecting(item).forEach(this::markFound);
   }
@@ -51,10 +48,6 @@ public final class PathMatches {
     return foundPaths.contains(path.path());
   }
 
-  /**
-   * Returns whether a requested path lacks a trailing slash, although the snapshot has items below
-   * it.
-   */
   public boolean lacksTrailingSlash(RequestedPath item) {
     return pathsLackingSlash.contains(item.path());
   }

@@ -37,10 +37,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * {@code differenceOf} at the same time. Everything else belongs to the planning thread.
  */
 public final class PlanDraft {
-  /**
-   * A suffix that is appended to a path to get a distinct map key for a second item at that path.
-   * For example, a KV engine's settings and a secret named {@code config} share a path.
-   */
+  /** Tells apart two items at one path, such as KV's settings and a secret named "config". */
   public static final String SHARED_PATH_SUFFIX = "\0";
 
   private final RecoveryRequest request;
@@ -54,28 +51,15 @@ public final class PlanDraft {
   /** The IDs and references that each item's write would add or remove, by key. */
   private final Map<String, ReferenceChange> references = new ConcurrentHashMap<>();
 
-  /** The number of items that already match the snapshot. */
   private final AtomicInteger unchangedCount = new AtomicInteger();
 
-  /**
-   * What the pause would write for each item that is assigned to it, by key. The API planner skips
-   * these items.
-   */
+  /** What the pause would write for each item, by key. The API planner skips these items. */
   private final Map<String, PauseContent> pauseContentByKey = new TreeMap<>();
 
-  /**
-   * The items in {@link #pauseContentByKey} that the API would have written if the run needed no
-   * pause.
-   */
+  /** The pause's items that the API would have written if the run needed no pause. */
   private final Set<String> apiWritableKeys = new HashSet<>();
 
-  /**
-   * Creates an empty draft.
-   *
-   * @param leftOut the exact paths of the items that must stay unchanged. No decision is recorded
-   *     for them
-   * @param onCompared a progress callback, which runs once for each compared item
-   */
+  /** Creates a draft that records no decision for the items at the dropped paths. */
   public PlanDraft(RecoveryRequest request, DroppedPaths leftOut, Runnable onCompared) {
     this(request, leftOut, onCompared, new PathMatches());
   }
@@ -133,12 +117,7 @@ public final class PlanDraft {
     onCompared.run();
   }
 
-  /**
-   * Assigns an item to the pause, which writes it as storage records.
-   *
-   * @param isWritableByApi whether the item would be written through the API if the run needed no
-   *     pause
-   */
+  /** Claims an item for the pause, so that the API planner skips it, even if it is refused. */
   public void assignToPause(String key, PauseContent content, boolean isWritableByApi) {
     pauseContentByKey.put(key, content);
     if (isWritableByApi) {
@@ -161,32 +140,18 @@ public final class PlanDraft {
     }
   }
 
-  /**
-   * Returns the item's Vault path for a key in the map of decisions, without the suffix {@code
-   * SHARED_PATH_SUFFIX}.
-   */
   public static FullPath pathOf(String key) {
     return new FullPath(key.replace(SHARED_PATH_SUFFIX, ""));
   }
 
-  /**
-   * Applies a function to the {@code Difference} in an item's decision, for example to add a note.
-   * Does nothing if the item is kept or refused.
-   */
+  /** Changes an item's difference, such as by adding a note, unless the item is kept or refused. */
   public void amend(String key, UnaryOperator<Difference> change) {
-    Decision previousDecision =
-        decisions.getOrDefault(key, new Decision(Decision.Action.NONE, Difference.SAME));
-    if (previousDecision.willMatchSnapshot()) {
-      recordUnlessLeftOut(
-          key,
-          new Decision(previousDecision.action(), change.apply(previousDecision.difference())));
+    Decision old = decisions.getOrDefault(key, new Decision(Decision.Action.NONE, Difference.SAME));
+    if (old.willMatchSnapshot()) {
+      recordUnlessLeftOut(key, new Decision(old.action(), change.apply(old.difference())));
     }
   }
 
-  /**
-   * Removes the decisions for all items below a mount's path, because the mount is recovered as a
-   * whole instead.
-   */
   public void removeDecisionsBelow(String prefix) {
     decisions.keySet().removeIf(key -> key.startsWith(prefix));
   }
@@ -209,7 +174,6 @@ public final class PlanDraft {
     }
   }
 
-  /** Returns which requested paths and exclusions have matched an item of the snapshot so far. */
   public PathMatches matches() {
     return matches;
   }
@@ -239,7 +203,6 @@ public final class PlanDraft {
     return pauseContentByKey.containsKey(key);
   }
 
-  /** Returns everything that the pause writes. */
   public PauseContent pauseContent() {
     return PauseContent.join(List.copyOf(pauseParts().values()));
   }

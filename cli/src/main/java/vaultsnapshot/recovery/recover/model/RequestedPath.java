@@ -61,7 +61,6 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
     return path.endsWith("/");
   }
 
-  /** Returns whether the item is recovered to another path. */
   public boolean hasOtherTargetPath() {
     return !path.equals(target);
   }
@@ -75,10 +74,7 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
     return part.asPrefix().path.startsWith(asPrefix().path);
   }
 
-  /**
-   * Returns whether both paths refer to entities or groups, so that one could be a member of the
-   * other.
-   */
+  /** One entity or group could be a member of the other. */
   public boolean mayLinkTo(RequestedPath other) {
     return isIdentity() && other.isIdentity();
   }
@@ -92,7 +88,6 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
     return IdentityPath.parse(path).isPresent();
   }
 
-  /** Returns a copy with the prefix of the namespace in which the user typed the path. */
   public RequestedPath withNamespacePrefix(String prefix) {
     return new RequestedPath(prefix + path, prefix + target, onlyPlace);
   }
@@ -110,10 +105,7 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
         .withNamespacePrefix(namespacePrefix);
   }
 
-  /**
-   * Returns a copy whose path is spelled as the snapshot stores it. The target changes too, unless
-   * the item is recovered to another path.
-   */
+  /** The target changes too, unless the item is recovered to another path. */
   public RequestedPath withSourcePath(String storedPath) {
     return new RequestedPath(storedPath, hasOtherTargetPath() ? target : storedPath, onlyPlace);
   }

@@ -18,12 +18,7 @@ public final class Selection {
   private final Set<String> exclusions;
   private final Map<String, RequestedPath> byPath = new HashMap<>();
 
-  /**
-   * Creates a selection.
-   *
-   * @param exclusions the paths of the items to leave out, and the prefixes to leave out, which end
-   *     with a slash
-   */
+  /** Creates a selection. An exclusion that ends with a slash is a prefix. */
   public Selection(Collection<RequestedPath> paths, Collection<String> exclusions) {
     this.paths = paths.stream().distinct().toList();
     this.exclusions = Set.copyOf(exclusions);
@@ -42,7 +37,6 @@ public final class Selection {
     return exclusions;
   }
 
-  /** Returns a selection with other requested paths and the same exclusions. */
   public Selection withPaths(Collection<RequestedPath> newPaths) {
     return new Selection(newPaths, exclusions);
   }
@@ -51,9 +45,7 @@ public final class Selection {
     return !pathsSelecting(itemPath).isEmpty() && !excludes(itemPath);
   }
 
-  /**
-   * Returns whether the user requested the item by its own path, and not only by a prefix above it.
-   */
+  /** Returns whether the user requested the item by its own path, and not only by a prefix. */
   public boolean hasExactPath(String itemPath) {
     return !itemPath.endsWith("/") && byPath.containsKey(itemPath);
   }
@@ -67,10 +59,7 @@ public final class Selection {
     return excludes(prefix) || exclusions.stream().anyMatch(path -> path.startsWith(prefix));
   }
 
-  /**
-   * Returns the requested paths that select an item: its own path first, then its prefixes from
-   * longest to shortest.
-   */
+  /** Returns the requested paths that cover an item, from the longest to the shortest. */
   public List<RequestedPath> pathsSelecting(String itemPath) {
     return PathPrefixes.selfAndParents(itemPath).stream()
         .map(byPath::get)
@@ -78,10 +67,7 @@ public final class Selection {
         .toList();
   }
 
-  /**
-   * Returns the requested path that would be a prefix of the item's path if it ended with a slash,
-   * such as {@code secret/app} for {@code secret/app/db}.
-   */
+  /** Finds a requested path such as {@code secret/app} for the item {@code secret/app/db}. */
   Optional<RequestedPath> findPathLackingSlash(String itemPath) {
     return PathPrefixes.selfAndParents(itemPath).stream()
         .skip(1)

@@ -1,12 +1,13 @@
 package vaultsnapshot.recovery.recover.pause;
 
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.recovery.compare.Difference;
@@ -38,10 +39,7 @@ public final class PausePlanner {
   final PlanDraft draft;
   public final IdIndexes idIndexes;
 
-  /**
-   * Tests whether the item that a storage record belongs to could also be recovered through the
-   * API.
-   */
+  /** Tests whether a storage record's item could also be recovered through the API. */
   final BiPredicate<NamespacedMount, ParsedStorageKey> isWritableByApi;
 
   private final Task<CurrentCluster> clusterReader;
@@ -66,28 +64,27 @@ public final class PausePlanner {
   }
 
   /**
-   * Plans to recover a mount as a whole in the pause, with all its storage records except those of
-   * excluded items.
+   * Plans to recover a mount with all its storage records, except those of excluded items.
    *
-   * @param isDataWritableByApi whether the mount's data would be written through the API if the run
-   *     needed no pause
+   * @param isDataWritableByApi whether the API would write its data if the run needed no pause
    */
   public void planWholeMount(NamespacedMount mount, boolean isDataWritableByApi)
       throws IOException, InterruptedException {
     String path = mount.pathText();
     draft.removeDecisionsBelow(path);
     List<MountItem> excludedItems = findExcludedItems(mount);
-    draft.assignToPause(
-        path,
+    Set<String> omittedKeys = new HashSet<>();
+    excludedItems.forEach(item -> omittedKeys.addAll(item.storageKeys()));
+    PauseContent content =
         new PauseContent(
             List.of(mount),
-            excludedItems.stream()
-                .flatMap(item -> item.storageKeys().stream())
-                .collect(Collectors.toSet()),
-            Map.of(),
-            List.of(),
-            List.of()),
-        isDataWritableByApi);
+            omittedKeys,
+            /* movedAsidePaths= */ Map.of(),
+            /* items= */ List.of(),
+            /* dependentChanges= */ List.of());
+    // Assign even a mount that is refused below, so that the API planner leaves it alone.
+    draft.assignToPause(path, content, isDataWritableByApi);
+
     if (!MountConflicts.hasNamespaceOf(mount, older, currentMounts())) {
       draft.refuse(path, MergeSkipReason.NAMESPACE_DELETED.note());
       return;
@@ -151,10 +148,8 @@ public final class PausePlanner {
     Map<RequestedPath, NamespacedMount> stillMountedPaths = new LinkedHashMap<>();
     for (Map.Entry<RequestedPath, NamespacedMount> path : paths.entrySet()) {
       NamespacedMount mount = path.getValue();
-      if (currentMounts()
-          .byUuid(mount.uuid())
-          .filter(now -> now.namespace().equals(mount.namespace()))
-          .isPresent()) {
+      Optional<NamespacedMount> current = currentMounts().byUuid(mount.uuid());
+      if (current.isPresent() && current.get().namespace().equals(mount.namespace())) {
         stillMountedPaths.put(path.getKey(), mount);
       }
     }

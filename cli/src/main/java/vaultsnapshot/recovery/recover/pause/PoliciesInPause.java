@@ -24,10 +24,7 @@ import vaultsnapshot.recovery.write.api.Policies;
  */
 public record PoliciesInPause(SnapshotMounts older, SnapshotMounts freshMounts) {
 
-  /**
-   * Returns what the pause writes to recover each policy among these paths. Other paths are
-   * ignored.
-   */
+  /** Returns what the pause writes for each policy among these paths. */
   public Map<FullPath, PauseContent> contentsFor(Set<FullPath> paths) throws IOException {
     Map<FullPath, PauseContent> contents = new HashMap<>();
     for (String namespace : freshMounts.snapshot().readableNamespacePaths()) {
@@ -54,18 +51,16 @@ public record PoliciesInPause(SnapshotMounts older, SnapshotMounts freshMounts) 
                   prefix + name,
                   currentRecord,
                   Optional.of(serializeWithCurrentVersion(policy.getValue(), currentRecord)));
-          contents.put(
-              path,
-              PauseContent.of(
-                  new PauseItem(
-                      path.text(),
-                      systemMount,
-                      name,
-                      Optional.empty(),
-                      false,
-                      List.of(record),
-                      List.of()),
-                  List.of()));
+          PauseItem item =
+              new PauseItem(
+                  path.text(),
+                  systemMount,
+                  name,
+                  /* lockoutName= */ Optional.empty(),
+                  /* hasOldCredentials= */ false,
+                  List.of(record),
+                  /* identityChanges= */ List.of());
+          contents.put(path, PauseContent.of(item, /* dependentChanges= */ List.of()));
         }
       }
     }

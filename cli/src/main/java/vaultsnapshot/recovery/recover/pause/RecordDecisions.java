@@ -19,6 +19,7 @@ import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.recover.model.PlanDraft;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 import vaultsnapshot.recovery.recover.model.Selection;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.edit.MountConflicts;
 import vaultsnapshot.recovery.snapshot.edit.RecordChange;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
@@ -53,9 +54,7 @@ final class RecordDecisions {
     draft.assignToPause(path, PauseContent.NOTHING, /* isWritableByApi= */ false);
   }
 
-  /**
-   * Plans to reset settings to their defaults, because the older snapshot has no record of them.
-   */
+  /** Plans to reset settings of which the older snapshot has no record. */
   void planResetToDefaults(StoredItem current, NamespacedMount mount)
       throws IOException, InterruptedException {
     RecordComparison comparison =
@@ -63,12 +62,7 @@ final class RecordDecisions {
     decide(current, mount, comparison, comparison.difference(), List.of());
   }
 
-  /**
-   * Plans to recover an item of the older snapshot.
-   *
-   * @param isNeededByIssuer whether {@link CaRecords#itemsNeededBy} lists the item for a wanted
-   *     issuer
-   */
+  /** Plans an item of the older snapshot, which may be one that a wanted issuer needs. */
   void plan(StoredItem item, NamespacedMount mount, boolean isNeededByIssuer)
       throws IOException, InterruptedException {
     Optional<StoredItem> current = successors.findSelfOrSuccessor(item);
@@ -137,20 +131,19 @@ final class RecordDecisions {
       List<RecordChange> relatedChanges)
       throws IOException, InterruptedException {
     String path = item.path();
-    Optional<NamespacedMount> currentMount = pausePlanner.currentMounts().byUuid(mount.uuid());
-    if (currentMount.isEmpty()
-        && !MountConflicts.hasNamespaceOf(
-            mount, pausePlanner.older, pausePlanner.currentMounts())) {
+    SnapshotMounts now = pausePlanner.currentMounts();
+    Optional<NamespacedMount> found = now.byUuid(mount.uuid());
+    if (found.isEmpty() && !MountConflicts.hasNamespaceOf(mount, pausePlanner.older, now)) {
       refuse(draft, path, MergeSkipReason.NAMESPACE_DELETED.note());
       return;
     }
-    if (currentMount.isEmpty() || !currentMount.get().namespace().equals(mount.namespace())) {
-      refuse(
-          draft,
-          path,
-          currentMount.isPresent()
-              ? ItemProblem.MOUNT_IN_OTHER_NAMESPACE.note()
-              : ItemProblem.MOUNT_REPLACED.noteAbout(mount.path()));
+    if (found.isEmpty()) {
+      refuse(draft, path, ItemProblem.MOUNT_REPLACED.noteAbout(mount.path()));
+      return;
+    }
+    NamespacedMount currentMount = found.get();
+    if (!currentMount.namespace().equals(mount.namespace())) {
+      refuse(draft, path, ItemProblem.MOUNT_IN_OTHER_NAMESPACE.note());
       return;
     }
     if (comparison.overwritesAnotherItemsRecord(items.currentRecords())) {
@@ -158,19 +151,15 @@ final class RecordDecisions {
       return;
     }
 
-    FullPath current = new FullPath(comparison.currentPath().orElse(path));
+    FullPath currentPath = new FullPath(comparison.currentPath().orElse(path));
     Difference difference =
-        plannedDifference.withWrittenPaths(
-            List.of(currentMount.get().pathAfterMove(current, mount)));
-    if (difference.state() != State.SAME
-        && !currentMount.get().pathText().equals(mount.pathText())) {
-      difference =
-          difference.withRemarks(
-              difference.state(),
-              List.of(SideEffect.IN_MOVED_MOUNT.noteAbout(currentMount.get().path())));
+        plannedDifference.withWrittenPaths(List.of(currentMount.pathAfterMove(currentPath, mount)));
+    if (difference.state() != State.SAME && !currentMount.pathText().equals(mount.pathText())) {
+      Note remark = SideEffect.IN_MOVED_MOUNT.noteAbout(currentMount.path());
+      difference = difference.withRemarks(difference.state(), List.of(remark));
     }
 
-    PauseItem pauseItem = PauseItem.of(path, currentMount.get(), item, comparison);
+    PauseItem pauseItem = PauseItem.of(path, currentMount, item, comparison);
     ReferenceChange references = comparison.referenceChange(mount);
     if (difference.state() == State.MISSING) {
       references =
