@@ -46,7 +46,8 @@ import vaultsnapshot.recovery.write.roles.RoleWrites;
 
 /**
  * Turns the planner's decisions about the items into the steps of a {@link WritePlan}. It also
- * makes the last changes to the draft, which depend on whether the run really pauses.
+ * makes the last changes to the draft, which depend on whether the run really pauses: items that
+ * the draft assigns to the pause are written through the API if they are all plain roles.
  */
 record RecoverySteps(
     RecoveryRequest request,
@@ -65,6 +66,7 @@ record RecoverySteps(
    */
   WritePlan build(List<WantedWrite.Repair> repairs, List<Skip> absentSkips, List<Note> routeNotices)
       throws IOException, InterruptedException {
+    // These calls can take the cluster's snapshot, so they precede all tests of hasReadCluster.
     RoleWrites roleWrites = findRoleWritesInsteadOfPause();
     if (roleWrites.isEmpty()) {
       moveAccessItemsIntoPause();
@@ -173,7 +175,7 @@ record RecoverySteps(
         .forEach((key, decision) -> skipped.addAll(decision.skipsAt(PlanDraft.pathOf(key))));
     skipped.addAll(absentSkips);
 
-    // Finding obstacles needs a snapshot of the cluster, so it is limited to runs that have one.
+    // Finding blockers needs a snapshot of the cluster, so it is limited to runs that have one.
     // Other runs rely on refuseMovesThatMayRevokeOperatorToken.
     boolean writesRecords = !pause.isEmpty() || !roleWrites.isEmpty();
     boolean mustCheckParentTokens = pausePlanner.hasReadCluster() && !movedAuthMethods().isEmpty();

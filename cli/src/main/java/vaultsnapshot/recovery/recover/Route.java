@@ -16,7 +16,11 @@ sealed interface Route {
    *     exactly
    */
   record Api(NamespacedMount mount, boolean mayPauseForMount, boolean mayPauseForItems)
-      implements Route {}
+      implements Route {
+    static Api withoutPause(NamespacedMount mount) {
+      return new Api(mount, /* mayPauseForMount= */ false, /* mayPauseForItems= */ false);
+    }
+  }
 
   /** The path is recovered by writing its storage records in a pause. */
   record RecordsInPause(NamespacedMount mount) implements Route {}

@@ -13,6 +13,6 @@ import java.util.Set;
 public record SearchContext(boolean isChosenByUser, Set<String> knownExclusions) {
 
   public static SearchContext foundBySearch(Set<String> knownExclusions) {
-    return new SearchContext(false, knownExclusions);
+    return new SearchContext(/* isChosenByUser= */ false, knownExclusions);
   }
 }

@@ -41,6 +41,7 @@ final class UnchangedPaths {
     this.older = older;
     this.liveMounts = liveMounts;
     plan.changes().forEach(change -> add(change.path()));
+    // An item with an omission otherwise matches, unless it wasn't compared or kept credentials.
     plan.skipped().stream()
         .filter(skip ->
             skip.category() != Skip.Category.OMITTED
@@ -69,6 +70,7 @@ final class UnchangedPaths {
     return unchangedPaths;
   }
 
+  /** The plan can list a path as its target, its mount, or its path after a move of the mount. */
   private boolean isListed(RequestedPath path) throws IOException, InterruptedException {
     Optional<NamespacedMount> owningMount = older.findMountOf(path.path());
     if (owningMount.isEmpty()
@@ -87,6 +89,7 @@ final class UnchangedPaths {
       return listedPaths.contains(path.withoutTrailingSlashOrSpace().path())
           || (name.startsWith("entity-alias/") && listedPathsAndParents.contains(mount.pathText()));
     }
+    // The user may also have typed a trailing slash or space, or a storage key.
     RequestedPath currentPath = RequestedPath.of(currentPathOf(mount) + name);
     return listedPathsAndParents.contains(currentPath.path())
         || listedPaths.contains(currentPath.withoutTrailingSlashOrSpace().path())

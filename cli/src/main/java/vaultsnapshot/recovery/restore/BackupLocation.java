@@ -41,6 +41,7 @@ public enum BackupLocation {
    */
   public static boolean prefixBelongsToCluster(SnapshotCatalog catalog, TargetCluster cluster)
       throws IOException, InterruptedException {
+    // The list is sorted newest first.
     for (ListedSnapshot listedSnapshot : catalog.list()) {
       if (!listedSnapshot.name().isPreRestoreBackup()) {
         Optional<String> id = catalog.find(listedSnapshot.name()).flatMap(BucketObject::clusterId);

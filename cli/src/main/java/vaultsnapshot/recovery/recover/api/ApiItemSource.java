@@ -33,8 +33,8 @@ public final class ApiItemSource {
    * Creates the inputs for one mount.
    *
    * @param selection the part of the user's selection that lies in this mount
-   * @param recordAndTestPath is called with the full path of each item found in the snapshot, and
-   *     returns whether to read that item
+   * @param recordAndTestPath takes the full path of each item found, and tells whether to read it
+   * @param isLeftOut tests whether the user has dropped a target path from the plan
    */
   public ApiItemSource(
       RecoveryRequest request,
@@ -79,7 +79,10 @@ public final class ApiItemSource {
     return recordAndTestPath.test(mount.pathText() + name);
   }
 
-  /** Returns whether this run tries to recover an item, whether through the API or in a pause. */
+  /**
+   * Returns whether this run tries to recover an item, through the API or in a pause. This tests
+   * the whole request, because another planner may handle the item. It has no side effect.
+   */
   public boolean selects(String name) {
     return request.selection().contains(mount.pathText() + name)
         && !isLeftOut.test(liveMount.fullPath() + targetOf(name));

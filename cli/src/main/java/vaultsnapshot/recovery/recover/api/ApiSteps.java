@@ -45,7 +45,7 @@ public final class ApiSteps {
    */
   @FunctionalInterface
   interface Reader {
-    /** Runs the action for each item, possibly for several in parallel. */
+    /** Runs the action for each item, possibly in parallel. The writer tells which have failed. */
     void forEach(StepWriter writer, Action action) throws IOException, InterruptedException;
   }
 
@@ -138,6 +138,7 @@ public final class ApiSteps {
 
   private void write(ItemGroup group, Set<String> keys, PlanDraft draft, StepWriter writer)
       throws IOException, InterruptedException {
+    // All keys of a group are in one mount, and the step that enables it has already run.
     Optional<MissingEngine> newEngine =
         PathPrefixes.selfAndParents(keys.iterator().next()).stream()
             .map(missingEngines::get)

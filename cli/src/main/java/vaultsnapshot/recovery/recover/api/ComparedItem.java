@@ -16,7 +16,11 @@ import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
-/** An item that is written only if it still differs from the snapshot as it did in the plan. */
+/**
+ * Writes an item only if it still differs from the snapshot as it did in the plan. {@link
+ * StepWriter#tryWrite} calls {@link #read} before and after the write, so {@link #write} then finds
+ * the outcome in {@code lastDifference}.
+ */
 final class ComparedItem implements WriteProbe {
   private final Difference plannedDifference;
   private final Task<LiveComparison> comparer;
@@ -24,7 +28,9 @@ final class ComparedItem implements WriteProbe {
   /** If this run enables the engine, the plan compared nothing, so the item must be missing. */
   private final boolean isInNewEngine;
 
+  /** What allows the write. In a new engine, it is empty until the item is found missing. */
   private Optional<Difference> expectedDifference;
+
   private Difference lastDifference = Difference.MISSING;
 
   ComparedItem(Difference plannedDifference, Task<LiveComparison> comparer, boolean isInNewEngine) {
@@ -41,9 +47,9 @@ final class ComparedItem implements WriteProbe {
     if (lastDifference.state() == Difference.State.SAME) {
       return DONE;
     }
-    if (expectedDifference
-        .map(lastDifference::matchesPlanned)
-        .orElse(lastDifference.state() == Difference.State.MISSING)) {
+    boolean isMissing = lastDifference.state() == Difference.State.MISSING;
+    boolean isAsPlanned = expectedDifference.map(lastDifference::matchesPlanned).orElse(isMissing);
+    if (isAsPlanned) {
       expectedDifference = Optional.of(lastDifference);
       return new Pending(comparison.write());
     }
@@ -68,6 +74,7 @@ final class ComparedItem implements WriteProbe {
       writer.reportOmissions(path, notes);
     } else if (plannedDifference.state() == Difference.State.MISSING
         && lastDifference.state() != Difference.State.MISSING) {
+      // The item exists now, so a second run would keep it as it is.
       writer.setAdviceIfPartlyWritten(path, ItemProblem.RETRY_WITH_OVERWRITE.note());
     } else if (isInNewEngine && !lastDifference.fieldDiffs().isEmpty()) {
       // A second run would take the new engine's default settings for somebody's changes and keep

@@ -28,8 +28,8 @@ final class LiveIssuers {
   }
 
   void readAll() throws IOException, InterruptedException {
-    // An engine that was missing during planning is enabled before the writes. So list its issuers
-    // anyway, and treat a refusal as an empty list.
+    // exists() tells the state during planning. The run may have enabled the engine since, so list
+    // its issuers in either case, and treat a refusal as an empty list.
     Task<List<String>> listIssuerIds = () -> liveMount.api().list(liveMount.path() + "issuers");
     issuersByCertificate.clear();
     List<String> ids =

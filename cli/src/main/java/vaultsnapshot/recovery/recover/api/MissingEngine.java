@@ -28,7 +28,7 @@ final class MissingEngine {
   private final LiveMount liveMount;
   private final Mount storedMount;
 
-  /** Relative to the user's namespace, so it differs from the mount's path in another one. */
+  /** The mount's path relative to the user's namespace, which may not be the mount's namespace. */
   private final String shownPath;
 
   private Optional<FullPath> pathInPlan = Optional.empty();
@@ -91,6 +91,7 @@ final class MissingEngine {
     return !isEnabled && writer.failRestIfBlockedBy(pathInPlan.orElseThrow());
   }
 
+  /** Runs before and after the write. An engine that this run didn't enable is a conflict. */
   private WriteProbe.ItemState readState() throws IOException, InterruptedException {
     if (!isMounted()) {
       return new WriteProbe.Pending(this::enable);

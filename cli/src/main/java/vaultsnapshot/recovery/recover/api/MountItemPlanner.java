@@ -159,6 +159,7 @@ final class MountItemPlanner {
    */
   private List<ApiItem> selectSettings() throws IOException, InterruptedException {
     List<ApiItem> wantedSettings = new ArrayList<>();
+    // With --to, a whole mount can go under a prefix of another mount, whose settings must stay.
     boolean isWholeMount = isWholeMountRequested() && source.targetOf("").isEmpty();
     boolean needsMountSettings =
         mount.entry().isUserMounted() && (isWholeMount || !liveMount.exists());
@@ -184,6 +185,7 @@ final class MountItemPlanner {
       } else if (liveMount.exists()
           && !draft.isAssignedToPause(path)
           && item.sharedPathSuffix().isEmpty()) {
+        // A saved plan may list these settings, and its check then compares them.
         comparedPaths.addUnrequestedSettings(
             liveMount.fullPath() + item.name(), () -> item.comparer().compare(item.name()));
       }
@@ -212,7 +214,7 @@ final class MountItemPlanner {
     }
   }
 
-  /** Such settings are skipped, or the plan would count them as matching in a missing mount. */
+  /** Default settings are skipped, or the plan would count them as matching in a missing mount. */
   private static boolean equalsDefaultsOfNewEngine(ApiItem item)
       throws IOException, InterruptedException {
     return Task.runOrEmptyOnPermanentFailure(() -> item.differenceInNewEngine().read())

@@ -35,13 +35,15 @@ record MountWriteOrder(
         return;
       }
     }
+    // Check now that the settings are written, and before any item depends on them.
     reader.items().requirePlannedSettings();
 
     reader.forEach(
-        _ -> {},
+        /* onRead= */ _ -> {},
         item -> {
-          boolean isHeldBack = item.name().startsWith("roles/") && failRestIfIssuerFailed(writer);
-          if (!isHeldBack) {
+          // Roles come last, so the step's remaining items are all roles.
+          boolean isRole = item.name().startsWith("roles/");
+          if (!isRole || !failRestIfIssuerFailed(writer)) {
             writeAction.run(reader.keyOf(item), reader.comparisonTaskFor(item));
           }
         });

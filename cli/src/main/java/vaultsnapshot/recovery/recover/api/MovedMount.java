@@ -32,6 +32,7 @@ record MovedMount(RecoveryRequest request, NamespacedMount mount) {
       return LiveComparison.withoutWrite(Difference.SAME);
     }
     FullPath currentPath = new FullPath(liveMount.fullPath());
+    // Without --overwrite, the move is only reported, so nothing needs to be refused.
     if (request.allowsOverwrite() && mounts.findAtPathOf(mount).isPresent()) {
       return LiveComparison.withoutWrite(
           Difference.notWrittenBecause(ItemProblem.MOUNT_PATH_TAKEN.noteAbout(currentPath)));

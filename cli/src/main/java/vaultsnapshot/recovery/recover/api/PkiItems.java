@@ -100,6 +100,7 @@ public final class PkiItems implements ApiItems {
 
   @Override
   public void read(Receiver<ApiItem> receiver) throws IOException, InterruptedException {
+    // The issuers come first, because the roles' comparisons use the live issuers cached here.
     List<ApiItem> items = new ArrayList<>(authorities.read());
     recordsUnder(records, "role/")
         .forEach((name, storedRole) -> items.add(roles.item(name, storedRole)));

@@ -37,6 +37,7 @@ record PkiRoles(
     String issuerRef = Json.text(role, ISSUER_FIELD).orElse("");
     Optional<String> liveIssuerRef = authorities.toLiveIssuerRef(issuerRef);
     JsonObject wantedRole = role.deepCopy();
+    // A missing issuer's ID is only shown in the plan. The write looks it up again, after imports.
     if (wantedRole.has(ISSUER_FIELD)) {
       wantedRole.addProperty(ISSUER_FIELD, liveIssuerRef.orElse(issuerRef + " (missing)"));
     }

@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.write.api.ApiItem;
 import vaultsnapshot.recovery.write.api.SourceAndTargetProducts;
 import vaultsnapshot.recovery.write.api.TransitComparer;
 
-/** The keys of a transit engine, with all their versions. */
+/** Turns each key of a transit engine, with all its versions, into an item for the API. */
 final class TransitKeys implements ApiItems {
   private final ApiItemSource source;
   private final SourceAndTargetProducts products;

@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.recover.identity.IdentityPlanner.Outcome;
+import vaultsnapshot.recovery.recover.identity.ConflictFreeMerge.Outcome;
 import vaultsnapshot.recovery.recover.model.Decision;
 import vaultsnapshot.recovery.recover.model.PlanDraft;
 import vaultsnapshot.recovery.recover.model.RecoveryRequest;
@@ -89,12 +89,12 @@ final class IdentityDecisions {
    * Adds a decision for each requested entity and group to the draft. Returns the IDs of the
    * entities and groups that each decision covers, by the decision's key in the draft.
    *
-   * @param requestedByPath the requested entities and groups from the snapshot, by their paths
-   *     including the namespace. A local alias's path maps to the alias's entity
+   * @param requestedByPath the snapshot's identities by full path. A local alias maps to its entity
    */
   Map<String, Set<String>> decide(Map<String, Identity> requestedByPath) {
     Map<String, Set<String>> idsByEntry = new TreeMap<>();
-    // A write is listed once, even if the user requests two local aliases of the same entity.
+    // A write is listed once, even if the user requests two local aliases of the same entity. So it
+    // is removed from this map, which is a copy.
     Map<String, List<WantedWrite.EntityOrGroup>> unlistedWrites =
         outcome.merged().writesByOriginal();
     requestedByPath.forEach((path, original) -> {
@@ -228,6 +228,7 @@ final class IdentityDecisions {
         .filter(cycle -> !overwriteOutcome.conflictsById().containsKey(cycle.item().id()))
         .collect(
             Collectors.groupingBy(
+                // The note's first path is the containing group.
                 cycle -> cycle.asNote().path(0),
                 Collectors.mapping(
                     cycle -> cycle.item().path(), Collectors.toCollection(TreeSet::new))));
@@ -251,7 +252,7 @@ final class IdentityDecisions {
     return difference.withOmissions(omissions);
   }
 
-  /** Notes that an identity with the same name but another ID stands in for the original. */
+  /** Notes that a recreated identity, with the same name but another ID, replaces the original. */
   private Difference withRecreatedIdNote(Difference difference) {
     Difference recreatedDifference = difference.asRecreated();
     if (outcome.options().matchesByName()) {
@@ -303,7 +304,7 @@ final class IdentityDecisions {
       }
     }
     return difference
-        .withRemarks(State.WOULD_DESTROY_VALUE, recreatedIdNotes)
+        .withRemarks(/* stateIfDifferent= */ State.WOULD_DESTROY_VALUE, recreatedIdNotes)
         .withOmissions(omissions)
         .withProblems(problems);
   }

@@ -56,7 +56,7 @@ final class IdentityStatesBuilder {
     }
   }
 
-  /** Returns states in which everything that differs from the snapshot is part of the incident. */
+  /** The state after the incident is the current one, so every difference counts as its result. */
   ThreeStates toThreeStates(IdentityStore currentIdentities, IdentityMergeOptions options) {
     UnaryOperator<Identity> keepWritableParts =
         options.keepsOriginalIds() ? UnaryOperator.identity() : Identity::withOnlyApiWritableFields;

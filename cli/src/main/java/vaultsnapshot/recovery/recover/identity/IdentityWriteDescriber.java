@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.SideEffect;
-import vaultsnapshot.recovery.recover.identity.IdentityPlanner.Outcome;
+import vaultsnapshot.recovery.recover.identity.ConflictFreeMerge.Outcome;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.IdentityDifferences;
@@ -20,12 +20,10 @@ import vaultsnapshot.recovery.write.IdentityRecords;
 record IdentityWriteDescriber(
     FullPath mountPath, IdentityDifferences differences, Outcome outcome) {
   /**
-   * Returns the difference for the plan entry of an entity or group.
+   * Returns the difference for the plan entry of an entity or group in the snapshot.
    *
-   * @param original the entity or group as the snapshot has it
-   * @param writes the write of that entity or group, and the removals of the identities that it
-   *     replaces
-   * @param state the state of the result, unless nothing changes
+   * @param writes its write, and the removals of the identities that it replaces
+   * @param state the state that the difference gets as soon as a change or remark is added
    */
   Difference describe(Identity original, List<WantedWrite.EntityOrGroup> writes, State state) {
     boolean keepsIds = outcome.options().keepsOriginalIds();
@@ -51,11 +49,12 @@ record IdentityWriteDescriber(
     if (outcome.replacesNamesakeOf(original)) {
       return difference.asRecreated();
     }
+    // The API can make a write that would need a pause to keep its IDs, but assigns new ones.
     boolean getsNewId = !keepsIds && writes.stream().anyMatch(IdentityRecords::needsPause);
     return getsNewId ? difference.withMark(Mark.GETS_NEW_ID) : difference;
   }
 
-  /** Adds a write that keeps the original IDs, and that can delete an identity in the way. */
+  /** Adds a write that keeps the original IDs. It can delete an identity with the same name. */
   private Difference withPauseWrite(
       Difference difference, WantedWrite.EntityOrGroup write, State state) {
     if (write.current().isEmpty()) {
@@ -71,7 +70,7 @@ record IdentityWriteDescriber(
         .withLiveValuesHashed(writeDifference.liveValuesHash());
   }
 
-  /** Adds a write through the API, where an identity in the way only loses its alias and links. */
+  /** Adds a write through the API. A replaced identity only loses its alias and memberships. */
   private Difference withApiWrite(
       Difference difference, WantedWrite.EntityOrGroup write, State state) {
     if (write.current().isEmpty()) {
@@ -101,7 +100,7 @@ record IdentityWriteDescriber(
         .groupsGainedSince(outcome.identitiesBefore(), recovered.get());
   }
 
-  /** Vault stores an entity's membership in the group, and a subgroup's in the subgroup. */
+  /** The gained groups are written too, because Vault stores these memberships in them. */
   private List<FullPath> writtenPaths(
       List<WantedWrite.EntityOrGroup> identityWrites, List<Identity> groups) {
     Stream<FullPath> pathsWithRemovalsLast =

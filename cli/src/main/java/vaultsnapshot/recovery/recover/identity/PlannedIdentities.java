@@ -51,10 +51,11 @@ public record PlannedIdentities(
     // Entities and groups refer to each other, so all their storage records are attached to the
     // first plan entry that writes something.
     IdentityRecords records =
-        new IdentityRecords(older, freshMounts.get(), List.copyOf(writes), true);
+        new IdentityRecords(
+            older, freshMounts.get(), List.copyOf(writes), /* pausesAnyway= */ true);
     PauseContent content = PauseContent.join(writes.stream().map(records::pauseContentOf).toList());
     for (String key : idsByEntry.keySet().stream().filter(draft::writes).toList()) {
-      draft.assignToPause(key, content, true);
+      draft.assignToPause(key, content, /* isWritableByApi= */ true);
       content = PauseContent.NOTHING;
     }
   }

@@ -53,6 +53,7 @@ public record Decision(Action action, Difference difference) {
   }
 
   private static Action actionForMatchingItem(Difference difference, boolean mayReplace) {
+    // A problem is a part that differs but can't be written. A remark here announces an expiry.
     if (!mayReplace && !difference.problems().isEmpty()) {
       return Action.KEEP_CURRENT;
     }

@@ -108,6 +108,7 @@ public final class PlanDraft {
     if (matchesSnapshot) {
       unchangedCount.incrementAndGet();
     }
+    // A matching item is recorded too if it has something to report, such as a remark.
     if (!difference.equals(Difference.SAME)) {
       recordUnlessLeftOut(key, decision);
     }
@@ -207,7 +208,7 @@ public final class PlanDraft {
     return PauseContent.join(List.copyOf(pauseParts().values()));
   }
 
-  /** Returns what the pause writes for each item, by key, so that items at one path stay apart. */
+  /** Returns what the pause writes for each item. Keys keep their suffix, to stay distinct. */
   public Map<FullPath, PauseContent> pauseParts() {
     Map<FullPath, PauseContent> parts = new LinkedHashMap<>();
     pauseContentByKey.forEach((key, content) -> {

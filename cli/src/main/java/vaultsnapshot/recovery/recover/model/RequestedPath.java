@@ -39,7 +39,7 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
     } else if (!sourcePath.endsWith("/") && targetPath.endsWith("/")) {
       targetPath += sourcePath.substring(sourcePath.lastIndexOf('/') + 1);
     }
-    return new RequestedPath(sourcePath, targetPath, false);
+    return new RequestedPath(sourcePath, targetPath, /* onlyPlace= */ false);
   }
 
   /**

@@ -91,7 +91,8 @@ public final class PausePlanner {
     }
     Difference difference = MountItem.describeMountRecovery(older, mount, excludedItems);
     List<NamespacedMount> replacedMounts =
-        MountConflicts.find(currentMounts(), mount, Set.of()).replaceableMounts();
+        MountConflicts.find(currentMounts(), mount, /* movedAsideUuids= */ Set.of())
+            .replaceableMounts();
     for (NamespacedMount emptyMount : replacedMounts) {
       Note remark = SideEffect.REPLACES_EMPTY_MOUNT.note(emptyMount.entry().type());
       difference =
@@ -100,7 +101,11 @@ public final class PausePlanner {
               .withLiveValuesHashed(emptyMount.uuid());
       difference = emptyMount.uuid().equals(mount.uuid()) ? difference : difference.asRecreated();
     }
-    draft.add(path, difference, false, idIndexes.changeOfWholeMount(mount, replacedMounts));
+    draft.add(
+        path,
+        difference,
+        /* isNamed= */ false,
+        idIndexes.changeOfWholeMount(mount, replacedMounts));
   }
 
   private List<MountItem> findExcludedItems(NamespacedMount mount) throws IOException {
@@ -125,9 +130,11 @@ public final class PausePlanner {
     if (!isRecoveredWhole(mount)
         && now.byUuid(mount.uuid()).isEmpty()
         && MountConflicts.hasNamespaceOf(mount, older, now)
-        && MountConflicts.find(now, mount, Set.of()).blockerMessages().isEmpty()
+        && MountConflicts.find(now, mount, /* movedAsideUuids= */ Set.of())
+            .blockerMessages()
+            .isEmpty()
         && !older.namespaceContaining(mount).isMountEmpty(mount.entry())) {
-      planWholeMount(mount, true);
+      planWholeMount(mount, /* isDataWritableByApi= */ true);
     }
   }
 

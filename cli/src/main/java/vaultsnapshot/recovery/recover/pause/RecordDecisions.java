@@ -58,7 +58,8 @@ final class RecordDecisions {
   void planResetToDefaults(StoredItem current, NamespacedMount mount)
       throws IOException, InterruptedException {
     RecordComparison comparison =
-        new RecordComparison(Optional.empty(), Optional.of(current), false);
+        new RecordComparison(
+            Optional.empty(), Optional.of(current), /* wantsOldCredentials= */ false);
     decide(current, mount, comparison, comparison.difference(), List.of());
   }
 
@@ -120,8 +121,8 @@ final class RecordDecisions {
    * Records the decision for an item and assigns it to the pause. Refuses the item if its mount is
    * gone or in another namespace, or if another role now has its role ID.
    *
-   * @param relatedChanges changes to other items' storage records that go with this write, such as
-   *     the CA chains of other issuers. They don't apply to items that are recovered themselves
+   * @param relatedChanges changes to other items' records, such as other issuers' CA chains. If
+   *     such an item is recovered too, its own change has precedence
    */
   private void decide(
       StoredItem item,

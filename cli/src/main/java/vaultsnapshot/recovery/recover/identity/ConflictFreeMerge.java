@@ -1,0 +1,130 @@
+package vaultsnapshot.recovery.recover.identity;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import vaultsnapshot.recovery.merge.IdentityMerge;
+import vaultsnapshot.recovery.merge.IdentityMergeOptions;
+import vaultsnapshot.recovery.merge.MergedIdentities;
+import vaultsnapshot.recovery.merge.MountState;
+import vaultsnapshot.recovery.merge.UndoSelection;
+import vaultsnapshot.recovery.merge.UnrevertedChange;
+import vaultsnapshot.recovery.plan.DroppedPaths;
+import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.recover.model.RecoveryRequest;
+import vaultsnapshot.recovery.snapshot.items.Identity;
+import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
+
+/**
+ * Repeats the merge until no requested entity or group has a new conflict, leaving out each one
+ * that does. Recovering only its other parts would be worse: through the API it would get a new ID,
+ * and the next run would take it for a different identity with the same name.
+ *
+ * @param refusedPaths the paths that other checks have refused
+ * @param leftOut the paths that were dropped from the plan, at the prompt or by a saved plan
+ */
+record ConflictFreeMerge(
+    RecoveryRequest request,
+    MountState mount,
+    IdentityStatesBuilder states,
+    Map<String, Identity> requestedByPath,
+    Set<String> refusedPaths,
+    DroppedPaths leftOut) {
+  /**
+   * The result of the last merge.
+   *
+   * @param identitiesBefore the entities and groups before the merge's writes
+   * @param conflictsById the conflict of each entity or group that was left out, by its ID in the
+   *     snapshot
+   */
+  record Outcome(
+      IdentityStore identitiesBefore,
+      MergedIdentities merged,
+      IdentityMergeOptions options,
+      Map<String, UnrevertedChange> conflictsById) {
+    boolean replacesNamesakeOf(Identity original) {
+      return identitiesBefore
+          .findWithSameName(original)
+          .filter(other -> merged.identitiesAfterMerge().get(other.id()).isEmpty())
+          .isPresent();
+    }
+  }
+
+  Outcome run(IdentityStore identitiesBefore, IdentityMergeOptions options) {
+    Map<String, UnrevertedChange> blocked = new HashMap<>();
+    while (true) {
+      UndoSelection selection = selectionWithout(blocked.keySet());
+      MergedIdentities merged =
+          IdentityMerge.merge(
+              states.toThreeStates(identitiesBefore, options), mount, selection, options);
+      Map<String, UnrevertedChange> conflicts = conflictsOfRequested(merged);
+      if (blocked.keySet().containsAll(conflicts.keySet())) {
+        return new Outcome(identitiesBefore, merged, options, blocked);
+      }
+      conflicts.forEach(blocked::putIfAbsent);
+    }
+  }
+
+  /** Returns the first conflict of each requested entity and group, by its ID in the snapshot. */
+  private Map<String, UnrevertedChange> conflictsOfRequested(MergedIdentities merged) {
+    Map<String, UnrevertedChange> conflictsByMergedId = new HashMap<>();
+    for (UnrevertedChange change : merged.mergeResult().unrevertedChanges()) {
+      // This reason only drops one membership, with a different identity of the same name.
+      if (change.isFailure() && change.reason() != MergeSkipReason.LINK_TO_NAMESAKE) {
+        conflictsByMergedId.putIfAbsent(change.item().id(), change);
+      }
+    }
+
+    Map<String, UnrevertedChange> conflictsByOriginalId = new HashMap<>();
+    for (Identity original : requestedByPath.values()) {
+      UnrevertedChange conflict = conflictsByMergedId.get(merged.idAfterMerge(original));
+      if (conflict != null) {
+        conflictsByOriginalId.put(original.id(), conflict);
+      }
+    }
+    return conflictsByOriginalId;
+  }
+
+  private UndoSelection selectionWithout(Set<String> conflictingIds) {
+    // An empty UndoSelection selects everything, so start with a path that matches no identity.
+    Set<FullPath> selectedPaths = new HashSet<>(Set.of(mount.path()));
+    Set<FullPath> oldCredentialPaths = new HashSet<>();
+    requestedByPath.forEach((path, identity) -> {
+      if (!conflictingIds.contains(identity.id())) {
+        selectedPaths.add(new FullPath(path));
+      }
+      if (request.oldCredentialsSelection().contains(path)) {
+        oldCredentialPaths.add(new FullPath(path));
+      }
+    });
+
+    Set<FullPath> excludedPaths =
+        Stream.concat(refusedPaths.stream(), request.selection().exclusions().stream())
+            .map(FullPath::new)
+            .collect(Collectors.toCollection(HashSet::new));
+    // Names can contain slashes. In an UndoSelection, excluding the group /dev would also exclude
+    // the group /dev/eu, but 'recover' means only /dev. So pass such exclusions as exact paths.
+    Set<FullPath> prefixes =
+        selectedPaths.stream()
+            .flatMap(path -> path.selfAndParents().stream())
+            .collect(Collectors.toSet());
+    Set<FullPath> exactExclusions =
+        excludedPaths.stream()
+            .filter(path -> !path.isPrefix() && prefixes.contains(path.asPrefix()))
+            .collect(Collectors.toSet());
+    excludedPaths.removeAll(exactExclusions);
+
+    return new UndoSelection(
+        /* namespace= */ "",
+        /* paths= */ Set.of(),
+        /* exactPaths= */ selectedPaths,
+        excludedPaths,
+        oldCredentialPaths,
+        /* unwritableIds= */ Set.of(),
+        leftOut.mergedWith(DroppedPaths.excluding(exactExclusions)));
+  }
+}
