@@ -57,13 +57,6 @@ record RecoverySteps(
     ApiPlanner apiPlanner,
     List<PlannedIdentities> identities) {
 
-  /**
-   * Builds the plan's steps, skips and notices.
-   *
-   * @param repairs the requests that make recovered items work again, such as a password rotation
-   * @param absentSkips the skips for the requested paths that the snapshot doesn't have
-   * @param routeNotices the notices that arose while each path's route was chosen
-   */
   WritePlan build(List<WantedWrite.Repair> repairs, List<Skip> absentSkips, List<Note> routeNotices)
       throws IOException, InterruptedException {
     // These calls can take the cluster's snapshot, so they precede all tests of hasReadCluster.
@@ -93,6 +86,7 @@ record RecoverySteps(
     } else {
       steps.add(WriteStep.ofPause(recordChanges));
     }
+    // Repairs, such as a password rotation, make the recovered items work again.
     repairs.forEach(repair -> steps.add(repairStep(repair)));
     Task<OperatorAccess> operatorAccess = Task.memoize(() -> OperatorAccess.read(request.api()));
     steps.addAll(apiPlanner.steps().build(draft, apiChanges, operatorAccess));
@@ -108,10 +102,7 @@ record RecoverySteps(
     return plan.orderedFor(new LiveOperatorRights(request.api(), older));
   }
 
-  /**
-   * Returns the API writes that make the draft's pause unnecessary, because it would only write
-   * roles that the API can write too. Otherwise, and with {@code --exact}, returns no writes.
-   */
+  /** Returns API writes that replace a pause, if it would only write roles that the API can. */
   private RoleWrites findRoleWritesInsteadOfPause() throws IOException, InterruptedException {
     if (draft.pauseContent().isEmpty() || request.allows(RecoverOption.EXACT)) {
       return RoleWrites.NONE;
@@ -120,10 +111,7 @@ record RecoverySteps(
     return RoleWrites.insteadOfPause(draft.pauseParts(), cluster, older, differencesToWrite());
   }
 
-  /**
-   * Moves the plan's policies, entities and groups into the pause, if there is one that can write
-   * them. They then change atomically.
-   */
+  /** In a pause that happens anyway, policies, entities and groups can change atomically. */
   private void moveAccessItemsIntoPause() throws IOException, InterruptedException {
     if (draft.pauseContent().isEmpty()
         || !pausePlanner.currentCluster().canWriteAccessItemsInPause(older.snapshot())) {
@@ -248,10 +236,7 @@ record RecoverySteps(
     return changes;
   }
 
-  /**
-   * Counts who holds each policy. A snapshot of the cluster is the better source, but only {@code
-   * --exact} justifies taking one for this purpose.
-   */
+  /** A snapshot of the cluster is the better source, but only {@code --exact} justifies one. */
   private PolicyHolders policyHoldersIn(String namespace) throws IOException, InterruptedException {
     if (pausePlanner.hasReadCluster() || request.allows(RecoverOption.EXACT)) {
       return PolicyHolders.countIn(pausePlanner.currentMounts(), namespace);

@@ -29,10 +29,7 @@ public interface ApiItems {
     return false;
   }
 
-  /**
-   * Returns the engine's own settings. They are written before the items, because settings such as
-   * {@code max_versions} affect how items are written.
-   */
+  /** The engine's settings are written first, because ones like max_versions affect the items. */
   default List<ApiItem> settings() throws IOException, InterruptedException {
     return List.of();
   }

@@ -39,10 +39,7 @@ public final class ApiSteps {
   private final Map<String, Policy> policies = new ConcurrentSkipListMap<>();
   private final Map<String, MissingEngine> missingEngines = new TreeMap<>();
 
-  /**
-   * Reads a step's items from the snapshot again when the step runs, because there can be too many
-   * to keep in memory.
-   */
+  /** Reads a step's items from the snapshot again, because there can be too many for memory. */
   @FunctionalInterface
   interface Reader {
     /** Runs the action for each item, possibly in parallel. The writer tells which have failed. */

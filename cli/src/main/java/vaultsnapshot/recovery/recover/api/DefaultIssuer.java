@@ -62,10 +62,7 @@ final class DefaultIssuer {
     liveMount.write(ISSUERS_CONFIG_PATH, configFor(issuer));
   }
 
-  /**
-   * Returns whether an imported issuer should become the default: it was the snapshot's, the mount
-   * had none during planning, and nobody else has set one since.
-   */
+  /** The snapshot's default is set only if the mount had none, and nobody has chosen one since. */
   boolean shouldBecomeDefault(StoredIssuer importedIssuer)
       throws IOException, InterruptedException {
     if (!wasUnsetDuringPlanning || !wasDefaultInSnapshot(importedIssuer)) {
@@ -76,10 +73,7 @@ final class DefaultIssuer {
     return currentId.isEmpty() || liveIssuers.isInSnapshot(currentId.get());
   }
 
-  /**
-   * Returns whether importing an issuer has unintentionally made it the default. With {@code
-   * default_follows_latest_issuer}, Vault makes each imported issuer the default.
-   */
+  /** With {@code default_follows_latest_issuer}, Vault makes each imported issuer the default. */
   boolean wasDisplacedBy(StoredIssuer importedIssuer, Optional<String> idBeforeImport)
       throws IOException, InterruptedException {
     if (idBeforeImport.isEmpty() || wasDefaultInSnapshot(importedIssuer)) {

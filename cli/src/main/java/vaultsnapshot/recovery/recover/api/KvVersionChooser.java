@@ -33,10 +33,7 @@ final class KvVersionChooser implements KvSecretReader.SecretFilter {
     return source.recordAndTestWanted(name);
   }
 
-  /**
-   * Chooses the version to recover. A secret that is deleted in the snapshot is recovered only if
-   * the user names it, because the deletion may be intended.
-   */
+  /** A deleted secret is recovered only if the user names it, as the deletion may be intended. */
   @Override
   public Optional<Long> chooseVersion(KvMetadata secret, Instant takenAt) {
     String name = secret.name();

@@ -73,9 +73,7 @@ final class LiveIssuers {
     return storedById.keySet().stream().map(this::liveIdOf).anyMatch(Optional.of(liveId)::equals);
   }
 
-  /**
-   * Translates the issuer's {@code manual_chain}. Returns empty if the cluster lacks a CA in it.
-   */
+  /** Translates the issuer's {@code manual_chain}. Returns empty if one of its CAs is missing. */
   Optional<List<String>> liveChainOf(StoredIssuer issuer) {
     List<String> chain =
         issuer.manualChain().stream().flatMap(id -> liveIdOf(id).stream()).toList();

@@ -130,10 +130,7 @@ final class MountItemPlanner {
     return new Result(identityPaths, skips, writeNotices, driftNotices());
   }
 
-  /**
-   * Records that the snapshot has an item, and returns whether this class compares it. Selected
-   * items are left to other planners if they are identities, or assigned to the pause.
-   */
+  /** Identities and the pause's items are marked as found, but left to other planners. */
   private boolean recordAndTestHandledHere(String path) {
     if (!draft.matches().recordAndTestSelected(selection, path)) {
       return false;

@@ -77,10 +77,7 @@ public final class PkiItems implements ApiItems {
         source.mount.path());
   }
 
-  /**
-   * Returns whether the item is the default issuer setting and needs no write of its own. In an
-   * engine that this run enables, importing the default issuer also makes it the default.
-   */
+  /** In an engine that this run enables, importing the default issuer also makes it the default. */
   private static boolean isImpliedDefaultIssuer(String name, ApiItemSource source) {
     return name.equals(CertificateAuthorities.ISSUERS_CONFIG_PATH)
         && !source.liveMount.exists()

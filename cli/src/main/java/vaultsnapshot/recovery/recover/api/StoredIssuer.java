@@ -70,10 +70,7 @@ record StoredIssuer(
   private static final Map<Long, String> NOT_AFTER_BEHAVIORS =
       Map.of(0L, "err", 1L, "truncate", 2L, "permit", 3L, "always_enforce_err");
 
-  /**
-   * Signature algorithm names by stored number. 0 lets the server choose, and Ed25519 keys have
-   * only one algorithm, so neither is listed.
-   */
+  /** Omits 0, which lets the server choose, and Ed25519, whose keys have only one algorithm. */
   private static final Map<Long, String> SIGNATURE_ALGORITHMS =
       Map.of(
           4L, "SHA256WithRSA",
@@ -153,10 +150,7 @@ record StoredIssuer(
         .filter(behavior -> !forOpenBao || !behavior.equals("always_enforce_err"));
   }
 
-  /**
-   * Converts the usage bit mask to the API's comma-separated names, in alphabetical order as Vault
-   * lists them. {@code read-only} is always included.
-   */
+  /** Vault lists the names in alphabetical order, and always includes {@code read-only}. */
   private static String describeUsage(long usage) {
     return USAGE_NAMES.entrySet().stream()
         .filter(usageFlag -> ((usage | 1) & usageFlag.getKey()) != 0)

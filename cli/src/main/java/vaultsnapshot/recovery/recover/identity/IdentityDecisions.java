@@ -234,10 +234,7 @@ final class IdentityDecisions {
                     cycle -> cycle.item().path(), Collectors.toCollection(TreeSet::new))));
   }
 
-  /**
-   * Adds notes about the entity's or group's ID, alias IDs and MFA secrets, if this run doesn't
-   * recover them. Only a pause can, because the API can't write them.
-   */
+  /** Only a pause recovers IDs and MFA secrets, because the API can't write them. */
   private Difference withLostIdNotes(Difference difference, Identity original) {
     if (overwriteOutcome.merged().recreatedIdByOriginalId().containsKey(original.id())) {
       return withRecreatedIdNote(difference);
@@ -283,10 +280,7 @@ final class IdentityDecisions {
             original.toPartWithoutStorageKey(), current.get().toPartWithoutStorageKey());
   }
 
-  /**
-   * Adds notes about the memberships and aliases that aren't recovered, and about the memberships
-   * that go to a recreated entity or group instead of the deleted original.
-   */
+  /** Notes the memberships and aliases that aren't recovered, or go to a recreated identity. */
   private Difference withUnrevertedChangeNotes(Difference difference, Identity original) {
     String id = outcome.merged().idAfterMerge(original);
     List<Note> omissions = new ArrayList<>();

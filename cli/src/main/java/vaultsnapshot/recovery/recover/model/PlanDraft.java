@@ -33,8 +33,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * <p>An item's <em>key</em> is its path including the namespace, plus {@link #SHARED_PATH_SUFFIX}
  * if another item has the same path. {@link #pathOf} turns a key into a path.
  *
- * <p>Several threads can call {@code compare}, {@code add}, {@code refuse}, {@code writes} and
- * {@code differenceOf} at the same time. Everything else belongs to the planning thread.
+ * <p>Several threads can call compare, add, refuse and look up single items at the same time.
+ * Everything else belongs to the planning thread.
  */
 public final class PlanDraft {
   /** Tells apart two items at one path, such as KV's settings and a secret named "config". */
@@ -72,10 +72,7 @@ public final class PlanDraft {
     this.onCompared = onCompared;
   }
 
-  /**
-   * Returns a copy of the decisions and the pause's content, so that a planning step can be
-   * repeated from the same state. Both drafts share their {@link #matches}.
-   */
+  /** Lets a planning step be repeated from the same state. The copy shares {@link #matches}. */
   public PlanDraft copy() {
     PlanDraft copy = new PlanDraft(request, leftOut, onCompared, matches);
     copy.decisions.putAll(decisions);
@@ -86,12 +83,7 @@ public final class PlanDraft {
     return copy;
   }
 
-  /**
-   * Decides what to do with a compared item, and records the decision. An unchanged item is only
-   * counted.
-   *
-   * @param isNamed whether the user selected the item by its own path, and not only by a prefix
-   */
+  /** Records the decision for a compared item. An unchanged item is only counted. */
   public void add(String key, Difference difference, boolean isNamed, ReferenceChange change) {
     boolean mayOverwrite =
         request.allowsOverwrite()

@@ -42,10 +42,7 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
     return new RequestedPath(sourcePath, targetPath, /* onlyPlace= */ false);
   }
 
-  /**
-   * Normalizes the path of a policy or workflow. The API has two paths for each policy, and the
-   * server stores the names of policies and workflows in lower case.
-   */
+  /** Each policy has two API paths, and policy and workflow names are stored in lower case. */
   private static String normalize(String path) {
     if (path.startsWith("sys/workflows/manage/")) {
       return path.toLowerCase(Locale.ROOT);

@@ -120,10 +120,7 @@ public final class PausePlanner {
         .toList();
   }
 
-  /**
-   * Plans to recover a mount as a whole instead of through the API, if it was disabled since the
-   * snapshot, had data, and nothing blocks its path.
-   */
+  /** Prefers this to the API if the mount was disabled, had data, and nothing blocks its path. */
   public void planWholeMountIfDisabled(NamespacedMount mount)
       throws IOException, InterruptedException {
     SnapshotMounts now = currentMounts();

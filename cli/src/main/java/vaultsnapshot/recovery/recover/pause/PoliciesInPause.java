@@ -67,10 +67,7 @@ public record PoliciesInPause(SnapshotMounts older, SnapshotMounts freshMounts) 
     return contents;
   }
 
-  /**
-   * Serializes the snapshot's policy with the {@code DataVersion} of the current policy, because
-   * OpenBao's check-and-set counter must not go backwards.
-   */
+  /** Changes the policy's version, because OpenBao's check-and-set counter must not decrease. */
   private static byte[] serializeWithCurrentVersion(
       JsonObject wantedPolicy, Optional<byte[]> current) {
     current
