@@ -7,11 +7,7 @@ package vaultsnapshot.cli.terminal;
 public final class DisplayNames {
   private DisplayNames() {}
 
-  /**
-   * Returns the text that is shown for a JSON value: a state of {@code status} or {@code list}, a
-   * name or result of {@code check}, or a category of {@code diff}. Other values are returned
-   * unchanged.
-   */
+  /** Returns a value unchanged if it has no display name of its own. */
   public static String forJsonValue(String value) {
     return switch (value) {
       // The states that the commands 'status' and 'list' show

@@ -39,7 +39,6 @@ public final class HiddenInput {
     return runShell("stty -g >/dev/null");
   }
 
-  /** Hides what the user types on a terminal while a task runs. */
   public static <T> T runWithEchoOff(Task<T> task) throws IOException, InterruptedException {
     boolean interrupted = false;
     try {
@@ -79,10 +78,7 @@ public final class HiddenInput {
         == 0;
   }
 
-  /**
-   * Prepares a shell that runs the commands. It ignores Ctrl-C, so that the commands always get to
-   * restore the terminal's settings.
-   */
+  /** The shell ignores Ctrl-C, so that the script always restores the terminal's settings. */
   private static ProcessBuilder shellBuilder(String script) {
     ProcessBuilder builder =
         new ProcessBuilder("sh", "-c", "trap '' INT; " + script)

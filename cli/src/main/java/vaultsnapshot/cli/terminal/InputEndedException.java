@@ -12,10 +12,7 @@ public final class InputEndedException extends ExplainedException {
     super(problemsText + original.getMessage(), original);
   }
 
-  /**
-   * Returns a copy of this exception whose message starts with the problems of earlier input lines,
-   * which explain why more input was needed.
-   */
+  /** Starts the message with the problems of earlier lines, which made more input necessary. */
   public InputEndedException withEarlierProblems(String problemsText) {
     return new InputEndedException(this, problemsText);
   }

@@ -23,21 +23,16 @@ public record Layout(int width, Window window) {
 
   /** The size of a terminal. */
   public record Window(int rows, int columns) {
-    /**
-     * The size assumed for a terminal that doesn't report one. It is wide enough that lines aren't
-     * wrapped.
-     */
+    /** For a terminal that reports no size. It is so wide that lines aren't wrapped. */
     static final Window UNKNOWN = new Window(40, 10_000);
 
     /** Shortens a status line, because only the cursor's row can be erased. */
     public String cutToRow(String line) {
-      String shortenedLine = line;
-      while (rowsOf(shortenedLine + " ") > 1) {
-        shortenedLine =
-            shortenedLine.substring(
-                0, shortenedLine.offsetByCodePoints(shortenedLine.length(), -1));
+      String text = line;
+      while (rowsOf(text + " ") > 1) {
+        text = text.substring(0, text.offsetByCodePoints(text.length(), -1));
       }
-      return shortenedLine;
+      return text;
     }
 
     /** Reads the output of {@code stty size}. */
@@ -51,15 +46,10 @@ public record Layout(int width, Window window) {
       return new Window(rows == 0 ? UNKNOWN.rows : rows, columns < 10 ? UNKNOWN.columns : columns);
     }
 
-    /**
-     * Returns how many terminal rows a line takes. East Asian characters and emoji count as two
-     * columns.
-     */
+    /** Counts East Asian characters and emoji, which begin at U+1100, as two columns. */
     public int rowsOf(String line) {
-      return Math.max(
-          1,
-          Math.ceilDiv(
-              line.codePoints().map(codePoint -> codePoint < 0x1100 ? 1 : 2).sum(), columns));
+      int width = line.codePoints().map(codePoint -> codePoint < 0x1100 ? 1 : 2).sum();
+      return Math.max(1, Math.ceilDiv(width, columns));
     }
   }
 
@@ -86,10 +76,7 @@ public record Layout(int width, Window window) {
       this.code = code;
     }
 
-    /**
-     * Prints a line in this colour. The colour codes are written as raw bytes to bypass the
-     * escaping of {@link SafeOutput}, which still applies to the line itself.
-     */
+    /** Writes the colour codes as raw bytes, because {@link SafeOutput} would escape them. */
     public void println(PrintStream stream, String line) {
       stream.writeBytes(code.getBytes(UTF_8));
       stream.print(line);
@@ -106,13 +93,10 @@ public record Layout(int width, Window window) {
   public record Streams(Layout out, Layout err, boolean shareDestination) {
     public static final Streams PLAIN = new Streams(Layout.PLAIN, Layout.PLAIN, false);
 
-    /** Returns the layouts of a process that doesn't run on a terminal. */
     public static Streams ofNonTerminal() {
       try {
-        return new Streams(
-            Layout.PLAIN,
-            Layout.PLAIN,
-            Files.isSameFile(Path.of("/dev/fd/1"), Path.of("/dev/fd/2")));
+        boolean isSameFile = Files.isSameFile(Path.of("/dev/fd/1"), Path.of("/dev/fd/2"));
+        return new Streams(Layout.PLAIN, Layout.PLAIN, isSameFile);
       } catch (IOException ignored) {
         return PLAIN;
       }
@@ -144,10 +128,7 @@ public record Layout(int width, Window window) {
     return width == 0;
   }
 
-  /**
-   * Prints text, wrapped and coloured unless the layout is plain. If the caller gives no colour, a
-   * line's first word, such as "Warning", selects the colour.
-   */
+  /** If the caller gives no colour, a line's first word, such as "Warning", selects one. */
   public void println(PrintStream stream, String text, Colour requestedColour) {
     if (isPlain()) {
       stream.println(text);
@@ -163,10 +144,7 @@ public record Layout(int width, Window window) {
     }
   }
 
-  /**
-   * Returns how many terminal rows a text takes after wrapping. This includes the extra rows of
-   * long commands, which aren't wrapped here but by the terminal.
-   */
+  /** Returns the rows that a text takes, including those of commands that the terminal wraps. */
   int height(String text) {
     return wrap(text).lines().mapToInt(window::rowsOf).sum();
   }

@@ -11,9 +11,7 @@ import vaultsnapshot.core.text.Printable;
 public record Line(String text, Colour colour) {
   public static final Line EMPTY = new Line("", Colour.NONE);
 
-  /**
-   * Word-wraps a text. A line that starts with a space is taken to be a command, and isn't wrapped.
-   */
+  /** A line that starts with a space is taken to be a command, and isn't wrapped. */
   public static List<Line> wrap(String indent, String text, Colour colour, Layout layout) {
     return text.lines()
         .map(Printable::escapeLine)
@@ -23,18 +21,12 @@ public record Line(String text, Colour colour) {
         .toList();
   }
 
-  /**
-   * Returns how many screen rows the lines take. A long command or path takes several, because the
-   * terminal wraps it.
-   */
+  /** Counts screen rows. A long command or path takes several, because the terminal wraps it. */
   public static int height(List<Line> lines, Layout layout) {
     return lines.stream().mapToInt(line -> layout.window().rowsOf(line.text)).sum();
   }
 
-  /**
-   * Returns as many of the leading lines as fit on the screen together with the question, but at
-   * least one line.
-   */
+  /** Returns the leading lines that fit on the screen with the question, but at least one. */
   public static List<Line> firstPage(List<Line> lines, String question, Layout layout) {
     int rowsLeft = layout.window().rows() - height(wrap("", question, Colour.NONE, layout), layout);
     int count = 0;

@@ -38,10 +38,7 @@ final class LineWrapper {
         .collect(Collectors.joining("\n"));
   }
 
-  /**
-   * Returns whether a line looks like a shell command that redirects to a file: it is indented, and
-   * ends with a redirection. Such a line isn't wrapped, whichever programs it runs.
-   */
+  /** An indented line that ends with a redirection is a command, whichever programs it runs. */
   private static boolean isCommandWithRedirect(String line) {
     return line.matches("  .* > \\S+");
   }
@@ -68,10 +65,7 @@ final class LineWrapper {
     return text.append(line, previousWordEnd, line.length()).toString();
   }
 
-  /**
-   * Returns the length of the line's lead: its indentation, list marker or leading table columns.
-   * Double spaces inside a command or in quotes don't count as column separators.
-   */
+  /** Double spaces inside a command or in quotes don't count as column separators. */
   private static int prefixLengthOf(String line) {
     int limit = line.length();
     Matcher wordMatcher = WORD.matcher(line);

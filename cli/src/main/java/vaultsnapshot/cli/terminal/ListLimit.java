@@ -13,32 +13,20 @@ public record ListLimit(int maxEntries) {
   /** Shows every entry. Used for pipes, and for {@code --all}. */
   public static final ListLimit UNLIMITED = new ListLimit(Integer.MAX_VALUE);
 
-  /**
-   * The most lines that a plan should take. The rest of a 40-line screen is for the prompt, and for
-   * the lines that name the snapshots.
-   */
+  /** Leaves the rest of a 40-line screen for the prompt, and the lines that name snapshots. */
   public static final int MAX_PLAN_LINES = 36;
 
-  /**
-   * The most lines that a result should take. The rest of the screen is for the progress messages
-   * of a pause or a restore.
-   */
+  /** Leaves the rest of the screen for the progress messages of a pause or a restore. */
   public static final int MAX_RESULT_LINES = 22;
 
   private static final int MAX_ENTRIES = 20;
 
-  /**
-   * The smallest terminal width to assume when fitting a text. Narrower terminals have to scroll,
-   * because a plan doesn't fit on them even with all lists folded.
-   */
+  /** Narrower terminals have to scroll, because a plan doesn't fit even with no list entries. */
   private static final int MIN_WIDTH = 80;
 
   private static final int CHARACTERS_PER_ENTRY = 80;
 
-  /**
-   * Returns the limit that shows the most entries while the text still fits in the given number of
-   * lines.
-   */
+  /** Returns the highest limit at which the text still fits in {@code maxLines}. */
   public static ListLimit toFit(Layout layout, int maxLines, Function<ListLimit, String> text) {
     if (layout.isPlain()) {
       return UNLIMITED;
@@ -70,10 +58,7 @@ public record ListLimit(int maxEntries) {
         .toList();
   }
 
-  /**
-   * Shortens a line that lists any number of names, such as a group's members, and says how many
-   * words it omits.
-   */
+  /** Shortens a line of names, such as a group's members, and says how many words it omits. */
   public String shortenLine(String text) {
     long maxLength = (maxEntries + 2L) * CHARACTERS_PER_ENTRY;
     int end = text.length() <= maxLength ? -1 : text.lastIndexOf(' ', (int) maxLength);

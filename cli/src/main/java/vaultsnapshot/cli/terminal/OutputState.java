@@ -16,8 +16,6 @@ public final class OutputState {
   private OutputMode outputMode = OutputMode.COMPLETE;
   private List<String> typedArguments = List.of();
 
-  public OutputState() {}
-
   public synchronized void makeCompact(List<String> commandLine) {
     outputMode = OutputMode.COMPACT;
     typedArguments = List.copyOf(commandLine);

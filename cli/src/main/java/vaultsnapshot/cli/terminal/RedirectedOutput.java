@@ -24,11 +24,7 @@ public final class RedirectedOutput extends FilterOutputStream {
   private final ByteArrayOutputStream bytesSinceLastQuestion = new ByteArrayOutputStream();
   private final int descriptor;
 
-  /**
-   * Wraps one of the process's output streams.
-   *
-   * @param descriptor the stream's file descriptor: 1 for standard output, 2 for standard error
-   */
+  /** The descriptor is 1 for standard output, and 2 for standard error. */
   public RedirectedOutput(OutputStream out, int descriptor) {
     super(out);
     this.descriptor = descriptor;
@@ -51,10 +47,7 @@ public final class RedirectedOutput extends FilterOutputStream {
     out.write(bytes, offset, length);
   }
 
-  /**
-   * Repeats a question and the text before it on the user's terminal, if the stream is redirected.
-   * Call this method after printing the question to the stream.
-   */
+  /** Repeats the question that was just printed, and the text before it, on the terminal. */
   public static void repeatQuestionIfRedirected(OutputStream stream) throws InterruptedException {
     if (stream instanceof SafeOutput safeOutput) {
       repeatQuestionIfRedirected(safeOutput.target());
@@ -75,8 +68,7 @@ public final class RedirectedOutput extends FilterOutputStream {
             Path.of("/dev/tty"), bytesSinceLastQuestion.toByteArray(), StandardOpenOption.WRITE);
       }
     } catch (IOException noTerminal) {
-      // Without a shell or a controlling terminal, assume that a script is running, and repeat
-      // nothing.
+      // Without a shell or a controlling terminal, assume that a script is running.
     }
     bytesSinceLastQuestion.reset();
   }

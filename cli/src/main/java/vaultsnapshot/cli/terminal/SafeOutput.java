@@ -24,10 +24,7 @@ public final class SafeOutput extends PrintStream {
     this.secrets = secrets;
   }
 
-  /**
-   * Returns whether standard output is a terminal. Asks a shell, because Java detects a terminal
-   * only if standard input is a terminal too.
-   */
+  /** Asks a shell, because Java detects a terminal only if standard input is a terminal too. */
   public static boolean isStdoutTerminal() throws IOException, InterruptedException {
     ProcessBuilder terminalProbe =
         new ProcessBuilder("sh", "-c", "test -t 1").redirectOutput(ProcessBuilder.Redirect.INHERIT);

@@ -28,10 +28,7 @@ public final class ScriptInput extends InputStream {
     this.in = new PushbackInputStream(in, 2 * MAX_ANSWER_BYTES);
   }
 
-  /**
-   * Runs a task that may read keys. A yes/no answer that precedes the keys is held back until the
-   * task ends.
-   */
+  /** Runs a task that may read keys. An answer that precedes them is held back until it ends. */
   public <T> T readKeysBeforeAnswers(Task<T> task) throws IOException, InterruptedException {
     expectsKeys = true;
     try {
@@ -60,7 +57,6 @@ public final class ScriptInput extends InputStream {
     return in.read(buffer, offset, length);
   }
 
-  /** Returns whether a line says yes or no. */
   public static boolean isYesOrNo(byte[] line) {
     // Check the length first, so that a key is never copied into a String, which can't be zeroed.
     return line.length <= MAX_ANSWER_BYTES

@@ -34,7 +34,6 @@ public final class SecretsInArguments {
     }
   }
 
-  /** Returns an object that also hides the secrets in these values. */
   public SecretsInArguments withSecretsIn(List<String> values) {
     SecretsInArguments combinedSecrets = new SecretsInArguments(values);
     combinedSecrets.patterns.addAll(patterns);
@@ -46,18 +45,11 @@ public final class SecretsInArguments {
   }
 
   private static List<String> secretsIn(String argument) {
-    if (isExistingFile(argument)) {
+    // An existing file's name isn't a secret, even if it is a checksum that looks like a key.
+    if (new File(argument).exists()) {
       return List.of();
     }
     return SecretLookalikes.findTokensAndKeys(argument);
-  }
-
-  /**
-   * Returns whether the argument names an existing file. Such an argument isn't a secret, even if
-   * the name is a checksum that looks like a key.
-   */
-  private static boolean isExistingFile(String argument) {
-    return new File(argument).exists();
   }
 
   public boolean isEmpty() {
@@ -65,11 +57,10 @@ public final class SecretsInArguments {
   }
 
   public String hideIn(String message) {
-    String redactedMessage = message;
+    String text = message;
     for (Pattern pattern : patterns) {
-      redactedMessage =
-          pattern.matcher(redactedMessage).replaceAll("(hidden: looks like a secret)");
+      text = pattern.matcher(text).replaceAll("(hidden: looks like a secret)");
     }
-    return redactedMessage;
+    return text;
   }
 }

@@ -13,12 +13,7 @@ public final class StandardInput {
 
   private StandardInput() {}
 
-  /**
-   * Reads a line, and returns its bytes without the line feed.
-   *
-   * @param expectedInput a description of the expected input, for the error message if the input
-   *     ends
-   */
+  /** Returns a line without its line feed, cut off after {@link #MAX_LINE_BYTES}. */
   public static byte[] readLine(InputStream input, String expectedInput)
       throws IOException, InterruptedException {
     // Read on another thread so that Ctrl-C can end the wait. An interrupt doesn't end a blocked

@@ -16,11 +16,7 @@ public final class TextTable {
   private final Map<Integer, Integer> columnWidths = new HashMap<>();
   private final Set<Integer> rightAlignedColumns;
 
-  /**
-   * Creates an empty table.
-   *
-   * @param rightAlignedColumns the zero-based indexes of the columns to align to the right
-   */
+  /** Columns are numbered from 0. */
   public TextTable(Integer... rightAlignedColumns) {
     this.rightAlignedColumns = Set.of(rightAlignedColumns);
   }

@@ -37,10 +37,7 @@ final class IncidentPicker {
     recentChanges.readPage();
   }
 
-  /**
-   * Shows the list, and returns the range that the user picks. Returns nothing if the user quits,
-   * or there is nothing to pick.
-   */
+  /** Returns nothing if the user quits, or there is nothing to pick. */
   Optional<UndoPeriod> pick() throws IOException, InterruptedException {
     showIntervals();
     while (!intervalsWithChanges().isEmpty() || recentChanges.hasMore()) {

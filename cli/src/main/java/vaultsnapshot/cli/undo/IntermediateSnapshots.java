@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import vaultsnapshot.cli.approval.CliClusterConnection;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
@@ -20,19 +21,17 @@ import vaultsnapshot.recovery.undo.DeletedMountOrKey;
  */
 final class IntermediateSnapshots {
   private final CliClusterConnection access;
+
+  /** A fresh snapshot of the running cluster, whose keyring decrypts the searched snapshots. */
   private final OpenSnapshot keyringSnapshot;
+
   private final SelectedSnapshot fromSnapshot;
+
+  /** Empty if the undo ends at the running cluster. */
   private final Optional<String> toLocation;
+
   private Optional<Map<String, String>> cachedLocations = Optional.empty();
 
-  /**
-   * Prepares the search.
-   *
-   * @param keyringSnapshot a fresh snapshot of the running cluster, whose keyring decrypts the
-   *     searched snapshots
-   * @param fromSnapshot the FROM snapshot
-   * @param toLocation the location of the TO snapshot; empty for the running cluster
-   */
   IntermediateSnapshots(
       CliClusterConnection access,
       OpenSnapshot keyringSnapshot,
@@ -80,13 +79,11 @@ final class IntermediateSnapshots {
   private List<DeletedMountOrKey> findPresentIn(
       SnapshotHistory history, SnapshotHistory.Entry entry, List<DeletedMountOrKey> wantedItems)
       throws IOException, InterruptedException {
-    access
-        .context()
-        .inform(
-            "Searching %s for the last copy of each deleted mount and transit key."
-                .formatted(entry.name()));
-    try (TemporarySnapshot file =
-            TemporarySnapshot.unpack(access.context(), history.select(entry));
+    CommandContext context = access.context();
+    context.inform(
+        "Searching %s for the last copy of each deleted mount and transit key."
+            .formatted(entry.name()));
+    try (TemporarySnapshot file = TemporarySnapshot.unpack(context, history.select(entry));
         OpenSnapshot snapshot =
             access
                 .gate()
@@ -94,11 +91,9 @@ final class IntermediateSnapshots {
                 .decrypted()) {
       return DeletedMountOrKey.presentIn(snapshot, wantedItems);
     } catch (ExplainedException unreadable) {
-      access
-          .context()
-          .inform(
-              "Can't read %s, so the search continues with older snapshots only: %s"
-                  .formatted(entry.name(), unreadable.getMessage()));
+      context.inform(
+          "Can't read %s, so the search continues with older snapshots only: %s"
+              .formatted(entry.name(), unreadable.getMessage()));
       return List.of();
     }
   }

@@ -10,6 +10,7 @@ import vaultsnapshot.cli.advice.VaultCommands;
 import vaultsnapshot.cli.approval.CliClusterConnection;
 import vaultsnapshot.cli.approval.PauseOptions;
 import vaultsnapshot.cli.approval.ReviewableRun;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.plan.Hint;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.suggest.Exclusions;
@@ -34,7 +35,6 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
   /**
    * The cluster and the snapshots that the plan was made for.
    *
-   * @param fromSnapshotFile the local copy of the FROM snapshot
    * @param fromArgument the FROM argument to use in suggested commands
    * @param toArgument the TO argument to use in suggested commands; empty for the running cluster
    */
@@ -134,12 +134,9 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
 
   @Override
   public RunResult finalResult(RunResult writeResult) throws IOException, InterruptedException {
-    inputs
-        .access()
-        .context()
-        .print(
-            TextKind.PROGRESS,
-            "Comparing the cluster with the FROM snapshot to verify the result.");
+    CommandContext context = inputs.access().context();
+    context.print(
+        TextKind.PROGRESS, "Comparing the cluster with the FROM snapshot to verify the result.");
     return plannedRun.finalResult(writeResult);
   }
 }

@@ -18,10 +18,7 @@ import vaultsnapshot.vault.DataApi;
  * Vault's API, so that recovering a policy needs no snapshot of the running cluster.
  */
 public final class LivePolicyHolders {
-  /**
-   * The maximum number of users, roles, entities and groups to read through the API. Each costs one
-   * request while the user waits for the plan.
-   */
+  /** Each user, role, entity and group costs one request while the user waits for the plan. */
   private static final int MAX_HOLDERS = 1_000;
 
   private final DataApi api;
@@ -34,10 +31,7 @@ public final class LivePolicyHolders {
     this.api = api;
   }
 
-  /**
-   * Counts who has each policy in the namespace of {@code api}. If the token may not read
-   * something, the counts are marked as incomplete instead of failing.
-   */
+  /** Counts in the namespace of {@code api}. A denied read only marks the counts incomplete. */
   public static PolicyHolders read(DataApi api) throws IOException, InterruptedException {
     LivePolicyHolders counter = new LivePolicyHolders(api);
     counter.collectAllHolders();

@@ -29,7 +29,6 @@ public final class PolicyHolders {
   /** For each policy, how many users, roles, entities and so on have it, by kind. */
   private final Map<PolicyName, Map<String, Integer>> countsByPolicy = new HashMap<>();
 
-  /** The reason why the counts are incomplete; empty if they are complete. */
   private Optional<AccessChange.IncompleteReason> incompleteReason = Optional.empty();
 
   PolicyHolders() {}
@@ -72,11 +71,7 @@ public final class PolicyHolders {
     return holders;
   }
 
-  /**
-   * Adds a user, role, entity or group to the counts of the policies that it has.
-   *
-   * @param name its path below its auth method, or below {@code identity/}
-   */
+  /** Counts a holder, whose name is its path below its auth method or {@code identity/}. */
   synchronized void add(String name, JsonObject fields) {
     POLICY_FIELDS.stream()
         .flatMap(field ->

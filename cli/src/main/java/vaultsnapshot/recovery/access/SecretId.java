@@ -77,10 +77,7 @@ public record SecretId(String role, String accessor, String metadata, String cre
             .orElse("an unknown time"));
   }
 
-  /**
-   * Returns whether a secret ID has expired by {@code now}. For a secret ID that never expires,
-   * Vault stores Go's zero time, which is in the year 1.
-   */
+  /** For a secret ID that never expires, Vault stores Go's zero time, which is in the year 1. */
   public static boolean hasExpired(ItemPart secretId, Instant now) {
     return Json.text(secretId.fields(), "expiration_time")
         .map(Instant::parse)

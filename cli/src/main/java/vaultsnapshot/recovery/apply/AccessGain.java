@@ -19,10 +19,7 @@ public record AccessGain(Set<String> attachedNames, Set<String> widenedNames) {
   private static final String ANY = "*";
   public static final AccessGain NONE = new AccessGain(Set.of(), Set.of());
 
-  /**
-   * The gain of a write that could attach any policy, such as one that enables an entity or adds an
-   * alias.
-   */
+  /** A write could attach any policy if it enables an entity or adds an alias, for example. */
   public static final AccessGain ANY_POLICY = ofAttached(Set.of(ANY));
 
   public static AccessGain ofAttached(Set<String> policies) {

@@ -3,10 +3,7 @@ package vaultsnapshot.recovery.apply;
 import java.io.IOException;
 import java.util.List;
 
-/**
- * Looks up the permissions that the operator's token, which runs the command, has before the plan's
- * first write.
- */
+/** Looks up the permissions that the operator's token has before the plan's first write. */
 public interface OperatorRights {
   /**
    * Returns all steps, with {@link WriteStep#isDeniedAtStart} set on those for which the token

@@ -23,10 +23,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 final class PathOutcomes {
   private final IntConsumer progress;
 
-  /**
-   * For each item path that isn't completely written yet, the number of its steps that still have
-   * to succeed.
-   */
+  /** For each unfinished path, the number of its steps that still have to succeed. */
   private final Map<FullPath, Integer> remainingStepCounts = new HashMap<>();
 
   private final List<FullPath> writtenPaths = new ArrayList<>();
@@ -58,17 +55,12 @@ final class PathOutcomes {
     return hasSentWrite;
   }
 
-  /**
-   * Records a write that is about to be sent. Until more is known, it counts as unverified and as
-   * possibly applied.
-   */
   synchronized void markSending(List<FullPath> paths) {
     hasSentWrite = true;
     paths.forEach(path -> unverifiedWriteCounts.merge(path, 1, Integer::sum));
     paths.forEach(path -> possiblyAppliedWriteCounts.merge(path, 1, Integer::sum));
   }
 
-  /** Records that Vault refused a write, so it no longer counts as possibly applied. */
   synchronized void markRefused(List<FullPath> paths) {
     paths.forEach(path -> countDown(possiblyAppliedWriteCounts, path));
   }
@@ -77,7 +69,6 @@ final class PathOutcomes {
     return Set.copyOf(possiblyAppliedWriteCounts.keySet());
   }
 
-  /** Records that the effect of a write is known, so it no longer counts as unverified. */
   synchronized void markVerified(List<FullPath> paths, boolean hasEffect) {
     paths.forEach(path -> countDown(unverifiedWriteCounts, path));
     if (hasEffect) {
@@ -100,18 +91,12 @@ final class PathOutcomes {
     counts.remove(path, 0);
   }
 
-  /**
-   * Records why the paths have failed. Only a path's first reason is kept, because later failures
-   * are its consequences.
-   */
+  /** Keeps only a path's first reason, because later failures are its consequences. */
   synchronized void markFailed(Collection<FullPath> paths, Note reason) {
     paths.forEach(path -> failures.putIfAbsent(path, reason));
   }
 
-  /**
-   * Records a further explanation for a failed write, such as that somebody else wrote meanwhile,
-   * or that the request may still arrive.
-   */
+  /** Adds to a failure that somebody else wrote meanwhile, or that the write may still arrive. */
   synchronized void addExplanation(List<FullPath> paths, ItemProblem explanation) {
     paths.forEach(path -> explanations.put(path, explanation));
   }

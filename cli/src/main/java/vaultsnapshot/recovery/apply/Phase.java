@@ -6,15 +6,9 @@ package vaultsnapshot.recovery.apply;
  * have after it. No order can guarantee that for every deny rule or overlapping glob.
  */
 public enum Phase {
-  /**
-   * Writes storage records while clients are paused. They all change atomically, so they need no
-   * order among themselves.
-   */
+  /** Writes storage records while clients are paused. They change atomically, in no order. */
   PAUSE,
-  /**
-   * Writes nothing, but checks that the items whose access will change are still as they were when
-   * the plan was made.
-   */
+  /** Writes nothing, but checks that the items whose access will change are still as planned. */
   CHECK_UNCHANGED,
   /**
    * Takes access away: disables entities, removes group members and aliases, and detaches policies
@@ -47,10 +41,7 @@ public enum Phase {
    * them for the later phases. Usually the same request also detaches the policies that they lose.
    */
   OPERATOR_POLICIES,
-  /**
-   * Writes the text of the policies that {@link #OPERATOR_POLICIES} has detached from the
-   * operator's entity and groups.
-   */
+  /** Writes the text of the policies that {@link #OPERATOR_POLICIES} has detached. */
   DETACHED_POLICIES,
   /**
    * Runs the checks and data writes that had to wait until the operator's token regained a

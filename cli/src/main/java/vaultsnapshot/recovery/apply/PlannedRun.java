@@ -14,16 +14,10 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 public interface PlannedRun<R> extends Replannable<R> {
   WritePlan writePlan();
 
-  /**
-   * Returns the plan of the pause, if one is needed. The first call runs its preflight checks
-   * against the cluster.
-   */
+  /** Returns the pause's plan, if one is needed. The first call runs its preflight checks. */
   Optional<PausePlan> planPauseOnce() throws IOException, InterruptedException;
 
-  /**
-   * Returns the older snapshot, from which the data is recovered, unless it comes from the cluster
-   * itself.
-   */
+  /** Returns the older snapshot, unless the data is recovered from the cluster itself. */
   Optional<OpenSnapshot> findSourceSnapshot();
 
   /**
@@ -35,8 +29,6 @@ public interface PlannedRun<R> extends Replannable<R> {
   /**
    * Returns the command's final result. {@code recover} adds the items that the plan has skipped,
    * and {@code undo} verifies the writes against a fresh snapshot.
-   *
-   * @param writeResult the result of the {@code PlanRunner}
    */
   RunResult finalResult(RunResult writeResult) throws IOException, InterruptedException;
 }

@@ -32,8 +32,7 @@ public record PolicySources(
    */
   Optional<WriteStep> findLockoutStep(List<WriteStep> orderedSteps) {
     if (!mayHaveNonDefaultPolicy()) {
-      // The token has only the default policy to begin with. That policy stays attached, so no step
-      // can lock the token out.
+      // The token has only the default policy to begin with, and no step can detach that.
       return Optional.empty();
     }
     PolicySources sources = this;
@@ -49,20 +48,13 @@ public record PolicySources(
   }
 
   private PolicySources withChange(OperatorAccessChange change) {
-    return switch (change.kind()) {
-      case GAINS_POLICY, LOSES_POLICY ->
-          new PolicySources(
-              tokenPolicies,
-              entityId,
-              applyToCopy(change, policiesByIdentity),
-              parentGroupsByIdentity);
-      case JOINS_GROUP, LEAVES_GROUP ->
-          new PolicySources(
-              tokenPolicies,
-              entityId,
-              policiesByIdentity,
-              applyToCopy(change, parentGroupsByIdentity));
-    };
+    Map<String, Set<String>> policies = policiesByIdentity;
+    Map<String, Set<String>> parentGroups = parentGroupsByIdentity;
+    switch (change.kind()) {
+      case GAINS_POLICY, LOSES_POLICY -> policies = applyToCopy(change, policies);
+      case JOINS_GROUP, LEAVES_GROUP -> parentGroups = applyToCopy(change, parentGroups);
+    }
+    return new PolicySources(tokenPolicies, entityId, policies, parentGroups);
   }
 
   private static Map<String, Set<String>> applyToCopy(

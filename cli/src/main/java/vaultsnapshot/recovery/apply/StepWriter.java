@@ -22,10 +22,7 @@ import vaultsnapshot.vault.WriteTracker;
  * that the step doesn't list.
  */
 public final class StepWriter {
-  /**
-   * How long to wait for a write to become visible. An OpenBao standby serves reads itself, and
-   * shows a write only a moment later.
-   */
+  /** An OpenBao standby serves reads itself, and shows a write only a moment later. */
   public static final Duration MAX_STANDBY_LAG = Duration.ofSeconds(2);
 
   /**
@@ -50,10 +47,7 @@ public final class StepWriter {
     this.pollingClock = pollingClock;
   }
 
-  /**
-   * Performs a single write that covers all of the step's changes. Returns whether it has
-   * succeeded.
-   */
+  /** Performs one write that covers all of the step's changes, and returns whether it worked. */
   public boolean tryWrite(WriteProbe probe) throws IOException, InterruptedException {
     return tryWrite(paths, probe);
   }
@@ -166,8 +160,7 @@ public final class StepWriter {
         pollingClock.pollUntil(
             MAX_STANDBY_LAG, () -> !(probe.read() instanceof WriteProbe.Pending));
       }
-      // Read once more outside the polling, which ignores errors, so that a failing read is
-      // reported.
+      // Polling ignores errors, so read once more to report a failing read.
       return probe.read();
     } catch (ExplainedException readFailure) {
       throw sentWrite.error().orElseGet(() -> readBackError(readFailure));
@@ -190,18 +183,12 @@ public final class StepWriter {
             : "Vault accepted the write, but the item still differs from the snapshot. A standby may be lagging, or another client may have changed the item back. Run the command again.");
   }
 
-  /**
-   * Returns whether this step should write the item at the path. A step that was split has only
-   * some of its original paths.
-   */
+  /** A step that was split should write only some of its original paths. */
   public boolean includes(FullPath path) {
     return allowedPaths.contains(path);
   }
 
-  /**
-   * Returns whether the write of {@code prerequisite} has failed. If so, this step's remaining
-   * items are marked as failed too.
-   */
+  /** Returns whether the prerequisite has failed, and if so fails the step's remaining items. */
   public boolean failRestIfBlockedBy(FullPath prerequisite) {
     boolean hasFailed = outcomes.hasFailed(prerequisite);
     if (hasFailed) {
@@ -210,19 +197,12 @@ public final class StepWriter {
     return hasFailed;
   }
 
-  /**
-   * Sets the advice to show if the item's write doesn't finish, for cases that running the command
-   * again wouldn't repair.
-   */
+  /** Sets the advice for an unfinished write that running the command again wouldn't repair. */
   public void setAdviceIfUnfinished(FullPath path, Note advice) {
     outcomes.setAdvice(requireListed(path), new PathOutcomes.Advice(advice, true));
   }
 
-  /**
-   * Sets the advice to show if the item's write doesn't finish, and may have partly changed the
-   * item. Unlike with {@link #setAdviceIfUnfinished}, it isn't shown for an item that is known to
-   * be untouched.
-   */
+  /** Like {@link #setAdviceIfUnfinished}, but not shown if the item is known to be untouched. */
   public void setAdviceIfPartlyWritten(FullPath path, Note advice) {
     outcomes.setAdvice(requireListed(path), new PathOutcomes.Advice(advice, false));
   }
@@ -231,19 +211,13 @@ public final class StepWriter {
     outcomes.clearAdvice(requireListed(path));
   }
 
-  /**
-   * Reports that an item was written, but needs a manual repair before it works. Later steps still
-   * run.
-   */
+  /** Reports a written item that needs a manual repair before it works. Later steps still run. */
   public void reportNeedsRepair(FullPath path, String message) {
     outcomes.addSkip(
         new Skip(requireListed(path), Skip.Category.NEEDS_REPAIR, ItemProblem.ERROR.note(message)));
   }
 
-  /**
-   * Reports parts of a written item that weren't recovered, which only became known when the item
-   * was read back.
-   */
+  /** Reports unrecovered parts of a written item that only showed when it was read back. */
   public void reportOmissions(FullPath path, List<Note> notes) {
     if (!notes.isEmpty()) {
       outcomes.addSkip(new Skip(requireListed(path), Skip.Category.OMITTED, notes));

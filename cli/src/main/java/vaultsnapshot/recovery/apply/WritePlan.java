@@ -32,7 +32,6 @@ public final class WritePlan {
    * Creates a plan, and sorts its steps by phase.
    *
    * @param pauseContent the storage records that the step in {@link Phase#PAUSE} writes
-   * @param unchangedCount the number of compared items that need no write
    * @param ping a request that fails if the Vault node that gets the writes doesn't respond at all
    */
   public WritePlan(

@@ -38,10 +38,7 @@ public interface WriteProbe {
    */
   record Changed(String explanation) implements ItemState {}
 
-  /**
-   * Wraps a probe, which reads an item before and after its write, so that a successful write isn't
-   * read back. The item is read again only if the write returned an error.
-   */
+  /** Wraps a probe so that the item is read back only if its write returned an error. */
   static WriteProbe withoutReadBack(WriteProbe probe) {
     AtomicBoolean isAccepted = new AtomicBoolean();
     return () -> {

@@ -10,12 +10,7 @@ import vaultsnapshot.vault.SessionPinning;
 public final class ActiveNodeRoute {
   private ActiveNodeRoute() {}
 
-  /**
-   * Returns a session whose requests reach only the active node.
-   *
-   * @throws ExplainedException if a load balancer sends requests on one connection to different
-   *     nodes
-   */
+  /** Fails if a load balancer sends the requests on one connection to different nodes. */
   public static VaultSession pinForPause(VaultSession session, TargetCluster target)
       throws IOException, InterruptedException {
     return tryPin(session, target)
@@ -28,9 +23,8 @@ public final class ActiveNodeRoute {
   }
 
   /**
-   * Returns a session whose requests reach only the active node, as {@link #pinForPause} does. If a
-   * load balancer makes that impossible, this fails only for OpenBao. HashiCorp Vault keeps the
-   * given session, because its standbys redirect a snapshot upload.
+   * Like {@link #pinForPause}, but fails only for OpenBao. HashiCorp Vault keeps the given session,
+   * because its standbys redirect a snapshot upload.
    */
   public static VaultSession pinForRestore(VaultSession session, TargetCluster target)
       throws IOException, InterruptedException {

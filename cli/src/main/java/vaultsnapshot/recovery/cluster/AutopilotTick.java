@@ -79,10 +79,7 @@ public final class AutopilotTick {
     }
   }
 
-  /**
-   * Detects a non-default autopilot interval, to avoid waiting for a tick that won't come. This
-   * needs permission to read the server's configuration.
-   */
+  /** Avoids waiting for a tick that won't come, if the token may read the configuration. */
   private boolean readHasCustomInterval() throws IOException, InterruptedException {
     return Json.object(api.readIfAllowed("sys/config/state/sanitized"), "storage")
         .flatMap(storage -> Json.object(storage, "raft"))

@@ -23,17 +23,12 @@ import vaultsnapshot.vault.StatusApi;
  * {@code sys/monitor}, stalls the restore and with it all clients.
  */
 public record InFlightRequests(VaultSession cluster, PollingClock pollingClock) {
-  /**
-   * How long to wait for in-flight requests to finish. Vault itself ends ordinary requests after 90
-   * s.
-   */
+  /** Vault itself ends ordinary requests after 90 s. */
   public static final Duration MAX_WAIT = Duration.ofSeconds(100);
 
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
-  /**
-   * How long to wait if in-flight requests can't be listed. Most requests finish within this time.
-   */
+  /** Most requests finish within this time, so it is the wait if they can't be listed. */
   private static final Duration TYPICAL_REQUEST_TIME = Duration.ofSeconds(1);
 
   /**
@@ -45,17 +40,14 @@ public record InFlightRequests(VaultSession cluster, PollingClock pollingClock) 
       Pattern.compile(
           "GET sys/(in-flight-req|metrics)|POST sys/storage/raft/snapshot|(GET|HEAD) sys/(health|leader|seal-status)");
 
-  /** Returns whether the token can list the node's in-flight requests. */
   public boolean probeCanList() throws VaultException, InterruptedException {
     return listExceptHarmless().isPresent();
   }
 
   /**
-   * Waits for the requests that are currently in flight to finish.
+   * Waits for the requests that are in flight now, and fails after {@link #MAX_WAIT}.
    *
-   * @param onWait the callback that receives the methods and paths of the requests that are still
-   *     running after one second
-   * @throws ExplainedException if a request doesn't end within {@link #MAX_WAIT}
+   * @param onWait receives the methods and paths of those that still run after one second
    */
   public void awaitCompletion(Consumer<List<String>> onWait)
       throws IOException, InterruptedException {
@@ -86,10 +78,7 @@ public record InFlightRequests(VaultSession cluster, PollingClock pollingClock) 
     }
   }
 
-  /**
-   * Returns the requests that are in flight in two consecutive listings. This filters out those
-   * that the pause rejects, which appear only briefly.
-   */
+  /** Lists twice, to filter out the requests that the pause rejects, which appear briefly. */
   public List<String> listStillInFlight() throws VaultException, InterruptedException {
     Map<String, String> runningRequests = listExceptHarmless().orElseGet(HashMap::new);
     return runningRequests.isEmpty()

@@ -25,25 +25,17 @@ import vaultsnapshot.core.text.Json;
  *     {@code token.create}
  */
 public record MetricsInterval(Instant start, Map<String, Long> counts) {
-  /**
-   * The length of a metrics interval. Intervals begin at multiples of it, by the server's clock.
-   */
+  /** Intervals begin at multiples of their length, by the server's clock. */
   public static final Duration LENGTH = Duration.ofSeconds(10);
 
   private static final DateTimeFormatter GO_TIME_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss '+0000 UTC'", Locale.ROOT);
 
-  /**
-   * Matches the names of the route, token, lease and database metrics. It matches only the end of a
-   * name, because the metrics prefix is configurable.
-   */
+  /** Matches the metrics that can show a write, whatever their configurable prefix is. */
   private static final Pattern RELEVANT_METRIC_NAME =
       Pattern.compile("(?s)(?:^|[.])(route[.].+|(?:token|expire|database)[.][^.]+)$");
 
-  /**
-   * Parses a response of {@code sys/metrics}. Returns empty if it has an unexpected format, or
-   * comes from a standby.
-   */
+  /** Returns empty if the response has an unexpected format, or comes from a standby. */
   static Optional<MetricsInterval> parse(JsonObject response) {
     if (!(response.get("Samples") instanceof JsonArray samples) || isFromStandby(response)) {
       return Optional.empty();
@@ -52,17 +44,16 @@ public record MetricsInterval(Instant start, Map<String, Long> counts) {
     for (JsonElement element : samples) {
       JsonObject sample = element instanceof JsonObject object ? object : Json.of();
       Optional<String> name = Json.text(sample, "Name");
-      Optional<Integer> count =
+      Optional<Long> count =
           Json.wholeNumber(sample, "Count")
-              .filter(number -> number >= 0 && number <= Integer.MAX_VALUE)
-              .map(Long::intValue);
+              .filter(value -> value >= 0 && value <= Integer.MAX_VALUE);
       // Reject the whole response, because skipping a malformed sample could hide a client's write.
       if (name.isEmpty() || count.isEmpty()) {
         return Optional.empty();
       }
       Matcher nameMatcher = RELEVANT_METRIC_NAME.matcher(name.get());
       if (nameMatcher.find()) {
-        counts.merge(nameMatcher.group(1), count.get().longValue(), Long::sum);
+        counts.merge(nameMatcher.group(1), count.get(), Long::sum);
       }
     }
     try {
@@ -74,17 +65,13 @@ public record MetricsInterval(Instant start, Map<String, Long> counts) {
     }
   }
 
-  /**
-   * Returns whether the metrics come from a standby node. Behind a load balancer, a new connection
-   * can reach a standby, which reports its own metrics instead of the active node's.
-   */
+  /** Behind a load balancer, a new connection can reach a standby, which has its own metrics. */
   private static boolean isFromStandby(JsonObject response) {
     return Json.objects(response, "Gauges").stream()
         .filter(gauge -> Json.text(gauge, "Name").orElse("").endsWith(".core.active"))
         .anyMatch(gauge -> Json.wholeNumber(gauge, "Value").equals(Optional.of(0L)));
   }
 
-  /** Returns the time until the next interval begins. */
   public static Duration timeUntilNextInterval(Instant serverTime) {
     return LENGTH.minusMillis(Math.floorMod(serverTime.toEpochMilli(), LENGTH.toMillis()));
   }

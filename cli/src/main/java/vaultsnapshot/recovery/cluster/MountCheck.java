@@ -27,7 +27,6 @@ public record MountCheck(Map<String, String> errorsByMount, List<String> uncheck
 
   static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
-  /** Checks every mount in every namespace. */
   public static MountCheck checkAll(VaultSession session, boolean isOpenBao)
       throws IOException, InterruptedException {
     // Wait and retry when rate limited. Checking all mounts at once can exceed a quota that the
@@ -60,10 +59,7 @@ public record MountCheck(Map<String, String> errorsByMount, List<String> uncheck
     return new MountCheck(errorsByMount, uncheckedNamespaces);
   }
 
-  /**
-   * Returns all namespace paths, each with a trailing slash. The root namespace is the empty
-   * string.
-   */
+  /** Returns "" for the root, and the path of each OpenBao namespace with a trailing slash. */
   static List<String> listNamespaces(VaultSession retryingSession, boolean isOpenBao)
       throws VaultException, InterruptedException {
     List<String> namespaces = new ArrayList<>(List.of(""));
@@ -73,34 +69,22 @@ public record MountCheck(Map<String, String> errorsByMount, List<String> uncheck
     return namespaces;
   }
 
-  /**
-   * Returns whether a mount fails because it is tainted, which means that it was being disabled or
-   * moved when the restored snapshot was taken.
-   */
+  /** A mount is tainted if it was being disabled or moved when the snapshot was taken. */
   public boolean hasTaintedMount() {
     return errorsByMount.values().stream().anyMatch(MountCheck::isTainted);
   }
 
-  /**
-   * Returns whether a mount fails for a reason other than being disabled or moved ("tainted"). The
-   * usual cause is its plugin.
-   */
+  /** Returns whether a mount fails without being tainted. The usual cause is its plugin. */
   public boolean hasOtherMountError() {
     return !errorsByMount.values().stream().allMatch(MountCheck::isTainted);
   }
 
-  /**
-   * Returns whether an error means that the mount is being disabled or moved. Vault shows that only
-   * by the word "tainted" in its message.
-   */
+  /** Vault shows that a mount is tainted only by this word in its message. */
   private static boolean isTainted(String error) {
     return error.contains("tainted");
   }
 
-  /**
-   * Returns the error of a mount's help request, if any. That request reaches the backend, changes
-   * nothing, and is allowed for any token.
-   */
+  /** Sends a help request, which reaches the backend, changes nothing, and needs no policy. */
   public static Optional<String> probeForError(DataApi api, String path)
       throws InterruptedException {
     try {
@@ -111,10 +95,6 @@ public record MountCheck(Map<String, String> errorsByMount, List<String> uncheck
     }
   }
 
-  /**
-   * Returns the paths of a namespace's secrets engines and auth methods, without the built-in ones
-   * such as {@code sys/} and {@code identity/}.
-   */
   private static List<String> listMountPaths(DataApi api)
       throws VaultException, InterruptedException {
     List<String> paths = new ArrayList<>(api.read("sys/mounts").orElse(Json.of()).keySet());

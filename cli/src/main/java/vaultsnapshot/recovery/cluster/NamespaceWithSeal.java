@@ -18,10 +18,7 @@ import vaultsnapshot.vault.DataApi;
  * @param descendantPaths the paths of all namespaces below it
  */
 public record NamespaceWithSeal(String path, List<String> descendantPaths) {
-  /**
-   * Returns the unsealed namespaces that have their own unseal keys and child namespaces, as far as
-   * the token may see them.
-   */
+  /** Lists only those that have child namespaces, and that the token may see. */
   public static List<NamespaceWithSeal> listAll(VaultSession cluster, TargetCluster target)
       throws IOException, InterruptedException {
     if (!target.isOpenBao()) {
@@ -32,14 +29,13 @@ public record NamespaceWithSeal(String path, List<String> descendantPaths) {
             .orElse(List.of());
     List<NamespaceWithSeal> selfSealedNamespaces = new ArrayList<>();
     for (String path : allPaths.stream().sorted().toList()) {
-      NamespaceWithSeal namespace =
-          new NamespaceWithSeal(
-              path,
-              allPaths.stream()
-                  .filter(other -> other.startsWith(path) && !other.equals(path))
-                  .sorted()
-                  .toList());
-      if (!namespace.descendantPaths.isEmpty() && namespace.probeIsUnsealedWithSeal(cluster)) {
+      List<String> descendants =
+          allPaths.stream()
+              .filter(other -> other.startsWith(path) && !other.equals(path))
+              .sorted()
+              .toList();
+      NamespaceWithSeal namespace = new NamespaceWithSeal(path, descendants);
+      if (!descendants.isEmpty() && namespace.probeIsUnsealedWithSeal(cluster)) {
         selfSealedNamespaces.add(namespace);
       }
     }
@@ -51,15 +47,11 @@ public record NamespaceWithSeal(String path, List<String> descendantPaths) {
     return path.replaceFirst("/?[^/]+/$", "");
   }
 
-  /** Returns the last segment of the namespace's path. */
   public String name() {
     return path.substring(parentPath().length()).replace("/", "");
   }
 
-  /**
-   * Returns whether this namespace has its own seal, and is unsealed. OpenBao rejects {@code
-   * seal-status} for a namespace without its own seal, so an error counts as false.
-   */
+  /** OpenBao rejects {@code seal-status} for a namespace without its own seal. */
   private boolean probeIsUnsealedWithSeal(VaultSession cluster) throws InterruptedException {
     try {
       return DataApi.of(cluster, parentPath())

@@ -25,18 +25,12 @@ public record NetworkSpeed(Duration roundTrip, long snapshotBytes, Optional<Dura
   private static final int PROBE_BYTES = 240 << 10;
   private static final int LATENCY_PROBE_COUNT = 3;
 
-  /**
-   * The number of test requests with a body that measure the upload speed. Several are needed,
-   * because TCP slow start delays the first ones.
-   */
+  /** Several are needed, because TCP slow start delays the first ones. */
   private static final int UPLOAD_PROBE_COUNT = 6;
 
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
 
-  /**
-   * The maximum number of bytes that are assumed to be still buffered after an upload has been
-   * written. This is Linux's default limit for a TCP send buffer.
-   */
+  /** Linux's default limit for a TCP send buffer. */
   private static final long MAX_BUFFERED_BYTES = 4 << 20;
 
   /** Measures the network by timing test requests, which need no token and change nothing. */
@@ -47,8 +41,7 @@ public record NetworkSpeed(Duration roundTrip, long snapshotBytes, Optional<Dura
     try {
       roundTrip = measureFastestProbe(probeSession, 0, LATENCY_PROBE_COUNT, clock);
       if (snapshotBytes <= PROBE_BYTES) {
-        // Treat the upload of so small a snapshot as instant. Measuring the speed would take longer
-        // than the upload.
+        // Treat so small an upload as instant, because measuring would take longer.
         return new NetworkSpeed(roundTrip, snapshotBytes, Optional.of(Duration.ZERO));
       }
       Duration probeUploadTime =
@@ -66,11 +59,7 @@ public record NetworkSpeed(Duration roundTrip, long snapshotBytes, Optional<Dura
     }
   }
 
-  /**
-   * Sends several test requests with a body of the given size, and returns the shortest response
-   * time. That is the best estimate, because a handshake, a busy server or a rate limit can only
-   * make a request slower.
-   */
+  /** The fastest is the best estimate: a handshake, a busy server or a quota only adds time. */
   private static Duration measureFastestProbe(
       VaultSession cluster, int bodyBytes, int probeCount, InstantSource clock)
       throws VaultException, InterruptedException {

@@ -45,44 +45,36 @@ final class PauseQuotas {
    * Returns the high-rate quotas that keep the endpoints for ending a pause reachable, by their API
    * paths. Vault allows only one quota per path, so an existing quota on such an endpoint is raised
    * instead of adding one.
-   *
-   * @param original the cluster's quotas from before the pause
    */
   static Map<String, JsonObject> raisedQuotas(RateLimits original) {
+    Map<String, JsonObject> quotas = original.quotasByPath();
     Map<String, JsonObject> raisedQuotas = new TreeMap<>();
     UNPAUSE_ENDPOINTS.forEach((quotaPath, path) -> {
-      if (original.quotasByPath().values().stream()
-          .noneMatch(quota -> limitedPathOf(quota).equals(path))) {
+      if (quotas.values().stream().noneMatch(quota -> limitedPathOf(quota).equals(path))) {
         raisedQuotas.put(quotaPath, withHighestRate(Json.of("path", path)));
       }
     });
-    original
-        .quotasByPath()
-        .forEach((quotaPath, quota) -> {
-          if (coversUnpauseEndpoint(quota)) {
-            raisedQuotas.put(quotaPath, withHighestRate(quota));
-          }
-        });
+    quotas.forEach((quotaPath, quota) -> {
+      if (coversUnpauseEndpoint(quota)) {
+        raisedQuotas.put(quotaPath, withHighestRate(quota));
+      }
+    });
     return raisedQuotas;
   }
 
   /**
    * Returns the quotas that block clients during a pause, by their API paths: the cluster's quotas
    * at the lowest rate, and a global quota if it has none.
-   *
-   * @param original the cluster's quotas from before the pause
    */
   static Map<String, JsonObject> loweredQuotas(RateLimits original) {
+    Map<String, JsonObject> quotas = original.quotasByPath();
     Map<String, JsonObject> loweredQuotas = new TreeMap<>();
-    original
-        .quotasByPath()
-        .forEach((quotaPath, quota) -> {
-          if (!coversUnpauseEndpoint(quota)) {
-            loweredQuotas.put(quotaPath, withLowestRate(quota));
-          }
-        });
-    if (original.quotasByPath().values().stream()
-        .noneMatch(quota -> limitedPathOf(quota).isEmpty())) {
+    quotas.forEach((quotaPath, quota) -> {
+      if (!coversUnpauseEndpoint(quota)) {
+        loweredQuotas.put(quotaPath, withLowestRate(quota));
+      }
+    });
+    if (quotas.values().stream().noneMatch(quota -> limitedPathOf(quota).isEmpty())) {
       loweredQuotas.put(GLOBAL_QUOTA_PATH, withLowestRate(Json.of()));
     }
     return loweredQuotas;
@@ -104,14 +96,12 @@ final class PauseQuotas {
     // request through. Updating a quota clears its blocks.
     quota.addProperty("block_interval", DAY_SECONDS);
     if (limitedPathOf(quota).isEmpty() && quota.has("inheritable")) {
-      // Make the global quota inheritable, because only then does it block clients in namespaces
-      // too.
+      // The global quota blocks clients in namespaces only if it is inheritable.
       quota.addProperty("inheritable", true);
     }
     return quota;
   }
 
-  /** Returns whether a quota's API path is one of those that only a pause creates. */
   static boolean isAddedByPause(String quotaPath) {
     return quotaPath.equals(GLOBAL_QUOTA_PATH) || isAddedUnpauseQuota(quotaPath);
   }

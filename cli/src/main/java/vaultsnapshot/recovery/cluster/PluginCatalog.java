@@ -14,7 +14,6 @@ import vaultsnapshot.vault.StatusApi;
 
 /** The plugins of a cluster, built in or registered. */
 public final class PluginCatalog implements Plugin.Catalog {
-  /** The policy that allows a token to read the plugin catalog. */
   public static final String READ_CATALOG_POLICY =
       "path \"sys/plugins/catalog\" { capabilities = [\"read\"] }";
 
@@ -30,8 +29,7 @@ public final class PluginCatalog implements Plugin.Catalog {
   }
 
   /**
-   * Returns whether the cluster has the plugin in that version. If the catalog can't be read, every
-   * plugin is assumed to exist, so that no mount's data is left out for lack of a plugin.
+   * An unreadable catalog has every plugin, so that no mount's data is left out for lack of one.
    */
   @Override
   public boolean has(Plugin plugin) {
@@ -45,7 +43,7 @@ public final class PluginCatalog implements Plugin.Catalog {
     }
     // Vault 1.12 added plugin versions. A versioned plugin appears only in the "detailed" list.
     if (catalog.get().has("detailed")) {
-      return detailedEntries()
+      return detailedEntries(catalog.get())
           .filter(plugin -> plugin.name().equals(name))
           .map(Plugin::version)
           .collect(Collectors.toSet());
@@ -56,8 +54,8 @@ public final class PluginCatalog implements Plugin.Catalog {
         : Set.of();
   }
 
-  private Stream<Plugin> detailedEntries() {
-    return Json.objects(catalog.orElseGet(JsonObject::new), "detailed").stream()
+  private static Stream<Plugin> detailedEntries(JsonObject catalog) {
+    return Json.objects(catalog, "detailed").stream()
         .map(entry ->
             new Plugin(
                 Json.text(entry, "type").orElse("") + "/" + Json.text(entry, "name").orElse(""),

@@ -25,7 +25,6 @@ import vaultsnapshot.vault.DataApi;
 public record PolicyCheck(Map<String, String> errorsByPolicy, boolean isComplete) {
   public static final PolicyCheck NOT_POSSIBLE = new PolicyCheck(Map.of(), false);
 
-  /** Reads each policy in each namespace. */
   public static PolicyCheck checkAll(VaultSession session, boolean isOpenBao)
       throws IOException, InterruptedException {
     // Wait and retry when rate limited. Checking all policies at once can exceed a quota that the
@@ -57,7 +56,6 @@ public record PolicyCheck(Map<String, String> errorsByPolicy, boolean isComplete
     return new PolicyCheck(errorsByPolicy, isComplete.get());
   }
 
-  /** Returns this result without the policies at the given paths. */
   public PolicyCheck withoutPolicies(Set<String> paths) {
     Map<String, String> remainingErrors = new TreeMap<>(errorsByPolicy);
     remainingErrors.keySet().removeAll(paths);

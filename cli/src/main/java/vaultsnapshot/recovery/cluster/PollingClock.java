@@ -8,10 +8,7 @@ import vaultsnapshot.core.tasks.Sleeper;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.http.VaultException;
 
-/**
- * Polls until a Vault server is ready. Tests substitute the clock and the sleeper, so that they
- * don't have to wait.
- */
+/** A clock and a sleeper to poll with. Tests substitute both, so that they don't have to wait. */
 public record PollingClock(InstantSource clock, Sleeper sleeper) {
   public static final PollingClock REAL_TIME =
       new PollingClock(InstantSource.system(), Thread::sleep);
@@ -19,9 +16,8 @@ public record PollingClock(InstantSource clock, Sleeper sleeper) {
   private static final Duration INTERVAL = Duration.ofMillis(200);
 
   /**
-   * Polls the condition until it is true or the time limit has passed, and returns whether it
-   * became true. A {@code VaultException} counts as "not yet", because servers refuse requests
-   * while they start, elect a leader or apply a snapshot.
+   * Returns whether the condition became true in time. A {@code VaultException} counts as "not
+   * yet", because servers refuse requests while they start, elect a leader or apply a snapshot.
    */
   public boolean pollUntil(Duration timeout, Task<Boolean> condition)
       throws IOException, InterruptedException {

@@ -17,10 +17,7 @@ import java.util.stream.Collectors;
 public enum RequiredCapabilities {
   DIFF("sys/storage/raft/snapshot: read"),
 
-  /**
-   * The capabilities for pausing clients and writing storage records. {@code recover} needs them
-   * for a role or user too.
-   */
+  /** Pausing clients and writing storage records, as in {@code recover} of a role or user. */
   PAUSE(
       RequiredCapabilities.SHARED_RESTORE_RULES
           + """
@@ -88,12 +85,7 @@ public enum RequiredCapabilities {
     this.rulesText = rulesText;
   }
 
-  /**
-   * Returns the policy rules that the task needs, as capabilities by path.
-   *
-   * @param mountPaths the paths of the mounts in which the task may write items, each with a
-   *     trailing slash
-   */
+  /** Returns capabilities by path. The mounts that the task writes to have a trailing slash. */
   public Map<String, Set<String>> rules(Collection<String> mountPaths) {
     Map<String, Set<String>> rules = new LinkedHashMap<>();
     rulesText
@@ -104,11 +96,7 @@ public enum RequiredCapabilities {
     return rules;
   }
 
-  /**
-   * Returns the additional policy rules that the task needs for items in an OpenBao namespace.
-   *
-   * @param namespace the namespace's path, with a trailing slash
-   */
+  /** Returns the additional rules for an OpenBao namespace, whose path has a trailing slash. */
   public Map<String, Set<String>> rulesInNamespace(
       String namespace, Collection<String> mountPaths) {
     Map<String, Set<String>> rules = new LinkedHashMap<>();

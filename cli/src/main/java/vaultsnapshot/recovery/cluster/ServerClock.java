@@ -14,10 +14,7 @@ public final class ServerClock {
 
   private ServerClock() {}
 
-  /**
-   * Estimates the server's clock with one request. The node reports whole seconds, so this can be
-   * half a second off.
-   */
+  /** Sends one request. The node reports whole seconds, so this can be half a second off. */
   public static PollingClock estimate(VaultSession cluster, PollingClock localClock)
       throws VaultException, InterruptedException {
     return clockSetTo(localClock, readServerTime(cluster, localClock).plusMillis(500));

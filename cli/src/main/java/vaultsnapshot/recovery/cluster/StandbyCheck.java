@@ -35,15 +35,9 @@ public record StandbyCheck(VaultSession cluster, TargetCluster target, PollingCl
    */
   public record StandbyProblem(String node, boolean isResponding) {}
 
-  /**
-   * A value to read from each standby. The standby has caught up when the response at {@code path}
-   * has {@code fieldValue} in {@code field}.
-   */
+  /** A standby has caught up when it serves {@code path}, with no other value in {@code field}. */
   public record ExpectedValue(String namespace, String path, String field, String fieldValue) {
-    /**
-     * Returns the expectation that a standby shows the mount with its UUID. The path alone proves
-     * nothing, because a stale standby can have a different mount at the same path.
-     */
+    /** Expects the mount's UUID, because a stale standby can have another mount at its path. */
     public static ExpectedValue of(NamespacedMount mount) {
       return new ExpectedValue(
           mount.namespace(),
@@ -58,10 +52,7 @@ public record StandbyCheck(VaultSession cluster, TargetCluster target, PollingCl
     return findProblems(List.of());
   }
 
-  /**
-   * Returns the standbys that are unreachable, sealed or still paused, or don't return the expected
-   * values.
-   */
+  /** Also finds the standbys that are still paused, or don't return the expected values. */
   public List<StandbyProblem> findProblems(List<ExpectedValue> expected)
       throws IOException, InterruptedException {
     List<StandbyProblem> problems = new ArrayList<>();

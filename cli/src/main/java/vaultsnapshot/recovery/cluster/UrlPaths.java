@@ -21,10 +21,7 @@ public final class UrlPaths {
     return !UNUSABLE_PATH_PART.matcher(path).find();
   }
 
-  /**
-   * Returns whether a path works both in a request and as an argument of the {@code vault} CLI.
-   * That CLI trims trailing slashes and spaces, and would then act on another item.
-   */
+  /** The {@code vault} CLI trims trailing slashes and spaces, and would act on another item. */
   public static boolean worksInCommand(String path) {
     return worksInRequest(path) && !path.endsWith("/") && !path.endsWith(" ");
   }

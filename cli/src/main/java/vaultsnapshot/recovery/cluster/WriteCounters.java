@@ -26,10 +26,7 @@ import vaultsnapshot.vault.StatusApi;
 public final class WriteCounters implements AutoCloseable {
   private static final String MARKER_CREATE_METRIC = "route.create.cubbyhole-";
 
-  /**
-   * The counts that the test writes in {@code sendTestWrites()} must produce. There are two
-   * deletes, because a marker from an earlier run is deleted first.
-   */
+  /** There are two deletes, because a marker from an earlier run is deleted first. */
   private static final Map<String, Long> TEST_WRITE_COUNTS =
       Map.of(
           MARKER_CREATE_METRIC, 1L, "route.update.cubbyhole-", 1L, "route.delete.cubbyhole-", 2L);
@@ -58,25 +55,16 @@ public final class WriteCounters implements AutoCloseable {
   private final Thread pollingThread = Thread.ofVirtual().unstarted(this::readUntilClosed);
   private volatile Instant countingSince = Instant.MAX;
 
-  /** Why the counters can't be used to detect writes. */
   public enum UnusableReason {
     /** The token may not read {@code sys/metrics}, or the listener doesn't serve it. */
     UNREADABLE,
-    /**
-     * The token may not make the test writes to its cubbyhole, which prove that the counters work.
-     */
+    /** The token may not make the test writes to its cubbyhole. */
     TEST_WRITE_DENIED,
-    /**
-     * The counters don't show this class's own test requests, or one of the metrics intervals is
-     * missing.
-     */
+    /** The counters don't show the test requests, or one of the intervals is missing. */
     INCOMPLETE
   }
 
-  /**
-   * Thrown if the metrics counters can't be used, so that the caller must detect writes from the
-   * Raft index instead.
-   */
+  /** Tells the caller to detect writes from the Raft index instead. */
   public static final class UnusableException extends Exception {
     private final UnusableReason reason;
 
@@ -85,20 +73,13 @@ public final class WriteCounters implements AutoCloseable {
     }
   }
 
-  /**
-   * Creates counters that haven't started counting yet.
-   *
-   * @param serverClock the active node's clock, as measured by {@link ServerClock}
-   */
+  /** {@code serverClock} must be the active node's clock, from {@link ServerClock}. */
   public WriteCounters(VaultSession cluster, PollingClock serverClock) {
     this.cluster = cluster;
     this.serverClock = serverClock;
   }
 
-  /**
-   * Returns why the counters can't be used to detect writes, or empty if they can. This can take as
-   * long as one metrics interval.
-   */
+  /** Tries the counters out, which can take as long as one metrics interval. */
   public static Optional<UnusableReason> findUnusableReason(
       VaultSession cluster, PollingClock serverClock) throws InterruptedException {
     try (WriteCounters counters = new WriteCounters(cluster, serverClock)) {
@@ -124,11 +105,7 @@ public final class WriteCounters implements AutoCloseable {
     pollingThread.start();
   }
 
-  /**
-   * Waits until the current metrics interval has finished.
-   *
-   * @return a time up to which all finished requests are counted
-   */
+  /** Returns a time up to which all finished requests are counted. */
   public Instant awaitEndOfInterval() throws UnusableException, InterruptedException {
     return awaitEndOfInterval(FAST_POLL_DELAY);
   }
@@ -225,8 +202,7 @@ public final class WriteCounters implements AutoCloseable {
         Thread.sleep(BACKGROUND_POLL_DELAY);
         readAndStoreInterval();
       } catch (UnusableException pollFailure) {
-        // Ignore the failure and keep polling. If a whole interval is missed, sum() detects the
-        // gap.
+        // Keep polling. If a whole interval is missed, sumCounts() detects the gap.
       } catch (InterruptedException closed) {
         return;
       }

@@ -64,41 +64,23 @@ public record Difference(
     /** The item differs, and the write would destroy its current value. */
     WOULD_DESTROY_VALUE,
     /**
-     * The item is the same, so a write would change nothing. If its current value is going to
-     * change by itself, a remark says so.
+     * A write would change nothing. If the value is going to change by itself, a remark says so.
      */
     SAME,
-    /**
-     * The item differs, but won't be written, because that is impossible or unnecessary. The
-     * remarks say why.
-     */
+    /** The item differs, but a write is impossible or unnecessary. The remarks say why. */
     WONT_WRITE
   }
 
-  /**
-   * Flags on a difference that affect how {@code recover} and {@code undo} plan the item's write.
-   */
+  /** Flags that affect how {@code recover} and {@code undo} plan the item's write. */
   public enum Mark {
-    /**
-     * The running cluster has a different item under the same name, usually because the item was
-     * deleted and created again.
-     */
+    /** The cluster has a different item of this name, usually one that somebody recreated. */
     RECREATED,
-    /**
-     * The write deletes the current entity or group, so that the one from the snapshot can be
-     * recovered in its place.
-     */
+    /** The write deletes the current entity or group, to make room for the snapshot's. */
     DELETES_CURRENT,
-    /**
-     * Writing the item through Vault's API leaves it with a different ID than in the snapshot. A
-     * pause would keep the original ID.
-     */
+    /** A write through the API can't give the item its original ID, as a pause would. */
     GETS_NEW_ID,
 
-    /**
-     * The write replaces no metadata of an existing KV v2 secret, and its current version is known
-     * to survive.
-     */
+    /** An existing KV v2 secret keeps its metadata, and certainly its current version. */
     KEEPS_HISTORY,
 
     /**
@@ -130,12 +112,7 @@ public record Difference(
     return of(State.WONT_WRITE, List.of(reason));
   }
 
-  /**
-   * Returns this difference with more fields that the write changes.
-   *
-   * @param stateIfDifferent the new state if the item counted as the same so far, and there is a
-   *     field to add
-   */
+  /** Adds diffs, if any. A {@code SAME} state then becomes {@code stateIfDifferent}. */
   public Difference withFields(State stateIfDifferent, List<FieldDiff> extraDiffs) {
     return extraDiffs.isEmpty()
         ? this
@@ -158,13 +135,7 @@ public record Difference(
     return withOmissionsAndProblems(omissions, concatDistinct(problems, extraProblems));
   }
 
-  /**
-   * Returns this difference with more remarks, each of which describes a change that the write
-   * makes.
-   *
-   * @param stateIfDifferent the new state if the item counted as the same so far, and there is a
-   *     remark to add
-   */
+  /** Adds side effects, if any. A {@code SAME} state then becomes {@code stateIfDifferent}. */
   public Difference withRemarks(State stateIfDifferent, List<Note> extraRemarks) {
     State newState = state == State.SAME && !extraRemarks.isEmpty() ? stateIfDifferent : state;
     return withComparison(
@@ -187,7 +158,6 @@ public record Difference(
             diffFromReplacedItem);
   }
 
-  /** Returns this difference with the KV version that stays readable after the write. */
   public Difference withFormerVersion(Optional<EarlierKvVersion> version) {
     return new Difference(
         state,
@@ -202,7 +172,6 @@ public record Difference(
         diffFromReplacedItem);
   }
 
-  /** Returns this difference with the comparison to an entity or group that the write replaces. */
   public Difference withDiffFromReplacedItem(Optional<List<FieldDiff>> comparison) {
     return new Difference(
         state,
@@ -233,10 +202,7 @@ public record Difference(
         diffFromReplacedItem);
   }
 
-  /**
-   * Returns this difference of an existing KV v2 secret, marked by what the write does to its
-   * history.
-   */
+  /** Marks what the write does to the versions of an existing KV v2 secret. */
   public Difference withEffectOnHistory(boolean keepsHistory) {
     return state == State.SAME
         ? this
@@ -260,11 +226,7 @@ public record Difference(
         .withMark(Mark.RECREATED);
   }
 
-  /**
-   * Returns this difference with the item's values in the running cluster added to its hash, {@code
-   * liveValuesHash}. The hash reveals a later edit of the same fields, which the remarks alone
-   * wouldn't.
-   */
+  /** Adds to the hash, which reveals a later edit of the same fields, as remarks wouldn't. */
   public Difference withLiveValuesHashed(Object... liveValues) {
     if (state == State.SAME) {
       return this;
@@ -277,10 +239,7 @@ public record Difference(
     return withComparison(state, ByteBuffer.wrap(hash).getLong(), fieldDiffs, remarks);
   }
 
-  /**
-   * Returns whether this newly computed difference equals the one in the plan, which shows that the
-   * item hasn't changed since planning.
-   */
+  /** A newly computed difference matches if the item hasn't changed since planning. */
   public boolean matchesPlanned(Difference plannedDifference) {
     return state == plannedDifference.state
         && liveValuesHash == plannedDifference.liveValuesHash
@@ -292,11 +251,6 @@ public record Difference(
     return remarks.stream().anyMatch(note -> note.is(remark));
   }
 
-  /**
-   * Returns the plan's entry for writing this item.
-   *
-   * @param needsPause whether a pause writes the item, instead of Vault's API
-   */
   public PlannedChange toPlannedChange(
       FullPath path, Optional<AccessChange> accessChange, boolean needsPause) {
     return new PlannedChange(

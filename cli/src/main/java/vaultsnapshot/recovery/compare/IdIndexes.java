@@ -41,7 +41,6 @@ public final class IdIndexes {
   /**
    * Returns the IDs that are created and removed by recovering a whole mount.
    *
-   * @param originalMount the mount in the snapshot being recovered from
    * @param replacedMounts the empty mounts in the running cluster that the recovered mount replaces
    */
   public ReferenceChange changeOfWholeMount(

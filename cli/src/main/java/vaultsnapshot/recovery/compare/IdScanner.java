@@ -23,20 +23,14 @@ public final class IdScanner {
 
   private IdScanner() {}
 
-  /**
-   * Returns the IDs in all strings of a JSON value, including those embedded in texts such as
-   * policies and templates.
-   */
+  /** Also finds the IDs that are embedded in texts, such as policies and templates. */
   public static Set<String> referencedBy(JsonElement value) {
     Set<String> ids = new HashSet<>();
     collectIds(value, ids);
     return ids;
   }
 
-  /**
-   * Returns the IDs that a stored item's settings refer to. Its credentials and its own ID aren't
-   * references, so they are skipped.
-   */
+  /** Skips the item's credentials, and the ignored fields, which include its own ID. */
   public static Set<String> referencedBy(ItemPart item) {
     FieldRules rules = item.type().fieldRules();
     Set<String> ids = new HashSet<>();

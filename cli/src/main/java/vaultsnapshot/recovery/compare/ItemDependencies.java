@@ -24,19 +24,14 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 public final class ItemDependencies {
   private static final String KMS_CONFIGS_PREFIX = "sys/external-keys/configs/";
 
-  /**
-   * Matches the storage keys, relative to their mount, of the items that other items can depend on.
-   */
+  /** Matches the storage keys, relative to their mount, of items that others can depend on. */
   private static final Pattern DEPENDENCY_STORAGE_KEY =
       Pattern.compile(
           "(oidc_tokens/named_keys|oidc_provider/(assignment|scope)|config|external-keys)/.+");
 
   private ItemDependencies() {}
 
-  /**
-   * Returns the ID under which the item appears as a dependency of other items, or empty if nothing
-   * can depend on its kind of item.
-   */
+  /** Returns the item's dependency ID, or empty if nothing can depend on its kind of item. */
   static Optional<String> idOf(ItemPart item, NamespacedMount mount) {
     boolean canBeDependency =
         mount.entry().typeWithoutNsPrefix().matches("identity|database|system")
@@ -46,10 +41,7 @@ public final class ItemDependencies {
         : Optional.empty();
   }
 
-  /**
-   * Returns the dependency ID of the item with this name in the mount. A built-in mount is
-   * identified by its path, and any other mount by its UUID, because it can be moved.
-   */
+  /** Only a built-in mount is identified by its path, because any other can be moved. */
   private static String dependencyId(NamespacedMount mount, String name) {
     return (mount.entry().isDefaultMount() ? mount.pathText() : mount.uuid() + "/") + name;
   }
@@ -95,10 +87,7 @@ public final class ItemDependencies {
         .collect(Collectors.toSet());
   }
 
-  /**
-   * Returns the Vault paths of the external keys that OpenBao deletes together with an item. This
-   * is empty unless the item is an external KMS config.
-   */
+  /** Returns the Vault paths of the keys that OpenBao deletes with an external KMS config. */
   public static Set<String> externalKeysDeletedWith(ParsedStorageKey item, OpenSnapshot snapshot)
       throws IOException {
     Set<String> externalKeyPaths = new HashSet<>();

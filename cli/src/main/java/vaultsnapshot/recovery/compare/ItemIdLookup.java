@@ -19,7 +19,6 @@ public interface ItemIdLookup {
   Optional<Boolean> has(String id, Optional<IdOwner> oldOwner)
       throws IOException, InterruptedException;
 
-  /** Returns the items that refer to an ID. */
   List<Referrer> referrersOf(String id);
 
   /**

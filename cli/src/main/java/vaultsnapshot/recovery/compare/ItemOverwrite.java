@@ -113,12 +113,9 @@ final class ItemOverwrite {
       List<FieldDiff> settingDiffs, List<String> lostCredentials, List<String> boundFields)
       throws IOException {
     JsonObject mainRecord = recordWithCurrentCredentials(boundFields);
+    FieldRules rules = currentPart.type().fieldRules();
     List<String> refilledPasswords =
-        currentPart
-            .type()
-            .fieldRules()
-            .erasedPasswordFields(oldItem.fields(), currentItem.fields())
-            .stream()
+        rules.erasedPasswordFields(oldItem.fields(), currentItem.fields()).stream()
             .map(FieldRules::planFieldName)
             .toList();
     List<Note> remarks =
@@ -141,8 +138,7 @@ final class ItemOverwrite {
     }
     List<String> unrecoveredCredentials =
         lostCredentials.stream().filter(name -> !refilledPasswords.contains(name)).toList();
-    // If nothing is written, no remark says that the item was created again. So list that among the
-    // things that aren't recovered.
+    // Without a write, no remark says that the item was recreated, so an omission has to.
     if (difference.state() == State.SAME
         && comparison.isRecreated()
         && !unrecoveredCredentials.isEmpty()) {
@@ -164,24 +160,17 @@ final class ItemOverwrite {
    */
   private List<String> fieldsBoundToPassword() {
     FieldRules rules = oldItem.fieldRules();
+    JsonObject old = oldItem.fields();
+    JsonObject current = currentItem.fields();
     return rules.accounts().stream()
-        .filter(account ->
-            !rules
-                .differingFields(account.passwordFields(), oldItem.fields(), currentItem.fields())
-                .isEmpty())
+        .filter(account -> !rules.differingFields(account.passwordFields(), old, current).isEmpty())
         .flatMap(account ->
-            rules
-                .differingFields(
-                    account.fieldsBoundToPassword(), oldItem.fields(), currentItem.fields())
-                .stream())
+            rules.differingFields(account.fieldsBoundToPassword(), old, current).stream())
         .distinct()
         .toList();
   }
 
-  /**
-   * Returns whether the credentials that the server rotates automatically differ between the item's
-   * old and current state. {@code diff} ignores those credentials.
-   */
+  /** Compares the credentials that the server rotates by itself, which {@code diff} ignores. */
   private boolean haveCredentialsRotated() {
     FieldRules rules = oldItem.fieldRules();
     return rules.credentialFields().stream()
@@ -233,13 +222,7 @@ final class ItemOverwrite {
     return remarks;
   }
 
-  /**
-   * Returns the content of the item's main storage record from the older snapshot, but with the
-   * current values of its credentials and of the fields that the server sets.
-   *
-   * @param boundFields further fields that keep their current values, because they belong to the
-   *     current password
-   */
+  /** Keeps the current credentials, bound fields, and fields that the server sets. */
   private JsonObject recordWithCurrentCredentials(List<String> boundFields) {
     FieldRules rules = oldItem.fieldRules();
     JsonObject fields = oldItem.fields().deepCopy();
