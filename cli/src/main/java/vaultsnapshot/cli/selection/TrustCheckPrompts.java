@@ -58,7 +58,7 @@ public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose,
 
   private String recordAndFormat(Note warning) {
     String text = TrustCheckTexts.warningText(warning);
-    context.outputState().recordWarning(text);
+    context.outputState().recordWarningIfNew(text);
     return text;
   }
 

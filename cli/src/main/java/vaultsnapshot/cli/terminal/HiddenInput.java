@@ -57,10 +57,10 @@ public final class HiddenInput {
   private static <T> T runWithResumeHandler(Task<T> task) throws IOException, InterruptedException {
     Process resumeHandler = shellBuilder(HIDE_ON_RESUME_SCRIPT).start();
     try {
-      resumeHandler.getInputStream().readNBytes(1);
+      resumeHandler.getInputStream().readNBytes(1); // Waits until the script is ready.
       return task.run();
     } finally {
-      resumeHandler.getOutputStream().close();
+      resumeHandler.getOutputStream().close(); // Ends the script.
       resumeHandler.waitFor();
     }
   }

@@ -106,6 +106,7 @@ public record Layout(int width, Window window) {
     public static Streams ofTerminal(Map<String, String> variables) {
       boolean isPlain =
           !variables.getOrDefault("NO_COLOR", "").isEmpty() || "dumb".equals(variables.get("TERM"));
+      // The output is the size, and the exit code says whether standard error is a terminal.
       ProcessBuilder terminalProbe =
           new ProcessBuilder("sh", "-c", "stty size 2>/dev/null; test -t 2")
               .redirectInput(ProcessBuilder.Redirect.INHERIT)

@@ -30,8 +30,11 @@ public record Line(String text, Colour colour) {
   public static List<Line> firstPage(List<Line> lines, String question, Layout layout) {
     int rowsLeft = layout.window().rows() - height(wrap("", question, Colour.NONE, layout), layout);
     int count = 0;
-    while (count < lines.size()
-        && (rowsLeft -= layout.window().rowsOf(lines.get(count).text)) >= 0) {
+    for (Line line : lines) {
+      rowsLeft -= layout.window().rowsOf(line.text);
+      if (rowsLeft < 0) {
+        break;
+      }
       count++;
     }
     return lines.subList(0, Math.max(1, count));

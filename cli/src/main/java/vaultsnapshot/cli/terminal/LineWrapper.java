@@ -13,9 +13,9 @@ final class LineWrapper {
   private static final int MIN_TEXT_WIDTH = 24;
 
   /**
-   * Matches a line's lead: its indentation, list marker or leading table columns. The lead is never
-   * broken, and continuation lines are indented to its width. Columns are normally two spaces
-   * apart, but a nine-letter label in a plan is followed by only one space.
+   * Matches a line's indentation, list marker or leading table columns, or else nothing. This
+   * prefix is never broken, and continuation lines are indented to its width. Columns are two
+   * spaces apart, except that a plan's nine-letter labels are followed by only one.
    */
   private static final Pattern LINE_PREFIX =
       Pattern.compile(".*  (?:- |\\d\\. )?+|- |\\d\\d?\\. |[A-Z][a-z]{8} (?=[A-Z])|");
@@ -69,12 +69,13 @@ final class LineWrapper {
   private static int prefixLengthOf(String line) {
     int limit = line.length();
     Matcher wordMatcher = WORD.matcher(line);
-    while (wordMatcher.find() && limit == line.length()) {
+    while (wordMatcher.find()) {
       if (wordMatcher.group().contains("  ")) {
         limit = wordMatcher.start();
+        break;
       }
     }
-    Matcher lead = LINE_PREFIX.matcher(line).region(0, limit);
-    return lead.lookingAt() ? lead.end() : 0;
+    Matcher prefix = LINE_PREFIX.matcher(line).region(0, limit);
+    return prefix.lookingAt() ? prefix.end() : 0;
   }
 }

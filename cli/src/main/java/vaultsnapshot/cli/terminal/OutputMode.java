@@ -1,8 +1,6 @@
 package vaultsnapshot.cli.terminal;
 
-/**
- * Decides where each kind of text goes. People stop reading long output, and then miss a warning.
- */
+/** Decides where each kind of text goes, because people miss warnings in long output. */
 public enum OutputMode {
   /** For scripts and logs, which need every fact and command. */
   COMPLETE,
@@ -16,6 +14,7 @@ public enum OutputMode {
     STATUS_LINE,
     HEADER,
     DETAILS,
+    /** Not printed, because {@code revert.txt} has the text. */
     REVERT_FILE
   }
 
@@ -37,7 +36,7 @@ public enum OutputMode {
     return placeOf(kind) == Place.SCREEN;
   }
 
-  /** Returns whether related facts share a line, such as a heading and its untouched items. */
+  /** Returns whether related facts share a line, to save rows on the screen. */
   public boolean joinsRelatedLines() {
     return this != COMPLETE;
   }

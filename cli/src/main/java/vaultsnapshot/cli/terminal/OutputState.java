@@ -6,16 +6,22 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A command's {@link OutputMode}, and the texts that are waiting for a plan's header or details.
+ * What a command remembers in order to keep its output short: its {@link OutputMode}, what the user
+ * already knows and needn't read again, and the lines held back for a plan's header or details.
  */
 public final class OutputState {
-  private final List<String> snapshotLines = new ArrayList<>();
-  private final List<String> details = new ArrayList<>();
+  private OutputMode outputMode = OutputMode.COMPLETE;
+
+  // What the user already knows
+  private List<String> typedArguments = List.of();
   private final Set<String> checkedKeyIds = new HashSet<>();
   private final Set<String> printedWarnings = new HashSet<>();
-  private OutputMode outputMode = OutputMode.COMPLETE;
-  private List<String> typedArguments = List.of();
 
+  // The lines that are held back
+  private final List<String> snapshotLines = new ArrayList<>();
+  private final List<String> details = new ArrayList<>();
+
+  /** Switches to compact output, which doesn't repeat the values in the command line. */
   public synchronized void makeCompact(List<String> commandLine) {
     outputMode = OutputMode.COMPACT;
     typedArguments = List.copyOf(commandLine);
@@ -25,6 +31,7 @@ public final class OutputState {
     return outputMode;
   }
 
+  /** Returns whether the output is compact, and the user typed the value as an argument. */
   public synchronized boolean wasTyped(String value) {
     return typedArguments.stream()
         .anyMatch(word -> word.equals(value) || word.endsWith("=" + value));
@@ -35,20 +42,17 @@ public final class OutputState {
     checkedKeyIds.add(keyId);
   }
 
-  /** Returns the kind of a text that names a seal key. An unchecked key can reveal a forgery. */
+  /** A text that names an unchecked key is always shown, because it can reveal a forgery. */
   public synchronized TextKind textKindForSealKey(String name) {
+    // AwsKms announces a key with these words.
     return checkedKeyIds.stream().anyMatch(id -> name.equals("KMS key " + id))
         ? TextKind.EXPLANATION
         : TextKind.ESSENTIAL;
   }
 
+  /** Records a warning, so that it is printed only once. Returns false if it is a repetition. */
   public synchronized boolean recordWarningIfNew(String line) {
     return printedWarnings.add(line);
-  }
-
-  /** Records a warning that is on the screen, so that a plan doesn't repeat it. */
-  public synchronized void recordWarning(String line) {
-    printedWarnings.add(line);
   }
 
   public synchronized Set<String> printedWarnings() {
@@ -66,6 +70,7 @@ public final class OutputState {
     return drainedLines;
   }
 
+  /** Holds a line back until the user asks for {@code [d]etails} at the prompt. */
   public synchronized void addDetail(String line) {
     details.add(line);
   }

@@ -14,11 +14,7 @@ import java.nio.file.StandardOpenOption;
  * can see what they are answering.
  */
 public final class RedirectedOutput extends FilterOutputStream {
-  /**
-   * Whether output is buffered so that it can be repeated on the terminal. This is on only for
-   * commands that may change the cluster, and therefore prompt. Other commands can print gigabytes,
-   * or secrets.
-   */
+  /** Only on for commands that may prompt. Other commands can print gigabytes, or secrets. */
   private static volatile boolean isRecording;
 
   private final ByteArrayOutputStream bytesSinceLastQuestion = new ByteArrayOutputStream();

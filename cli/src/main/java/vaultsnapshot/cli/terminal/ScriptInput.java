@@ -52,6 +52,7 @@ public final class ScriptInput extends InputStream {
     return nextByte;
   }
 
+  /** Holds no answer back, so keys must be read byte by byte. */
   @Override
   public int read(byte[] buffer, int offset, int length) throws IOException {
     return in.read(buffer, offset, length);

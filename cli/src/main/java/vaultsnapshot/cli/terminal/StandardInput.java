@@ -43,7 +43,7 @@ public final class StandardInput {
       }
     }
     byte[] text = Arrays.copyOf(line, length);
-    Arrays.fill(line, (byte) 0);
+    Arrays.fill(line, (byte) 0); // The line can be an unseal key.
     return text;
   }
 }

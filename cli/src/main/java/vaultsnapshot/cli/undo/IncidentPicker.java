@@ -11,7 +11,6 @@ import vaultsnapshot.cli.plan.text.IntervalSummary;
 import vaultsnapshot.cli.selection.ForeignSnapshotHints;
 import vaultsnapshot.cli.selection.SnapshotHistory;
 import vaultsnapshot.cli.terminal.TextTable;
-import vaultsnapshot.cli.undo.RecentChanges.DatedSnapshot;
 import vaultsnapshot.cli.undo.RecentChanges.Interval;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.inspect.diff.DiffScope;
@@ -42,14 +41,8 @@ final class IncidentPicker {
     showIntervals();
     while (!intervalsWithChanges().isEmpty() || recentChanges.hasMore()) {
       String answer = context.askForLine(question(), "a row number");
-      Optional<UndoPeriod> period =
-          parseRowRange(
-              answer,
-              intervalsWithChanges().stream()
-                  .map(row ->
-                      new UndoPeriod(
-                          row.start().location(), row.end().map(DatedSnapshot::location)))
-                  .toList());
+      List<UndoPeriod> periods = intervalsWithChanges().stream().map(Interval::period).toList();
+      Optional<UndoPeriod> period = parseRowRange(answer, periods);
       if (period.isPresent() || answer.matches("(?i)q|quit")) {
         return period;
       }
@@ -97,7 +90,8 @@ final class IncidentPicker {
 
   private void showIntervals() throws InterruptedException {
     List<Interval> rows = intervalsWithChanges();
-    TextTable table = new TextTable(0).addRow("ROW", "FROM", "UNTIL", "CHANGES");
+    TextTable table =
+        new TextTable(/* rightAlignedColumns...= */ 0).addRow("ROW", "FROM", "UNTIL", "CHANGES");
     for (int i = 0; i < rows.size(); i++) {
       Interval row = rows.get(i);
       table.addRow(

@@ -19,11 +19,11 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * Words the refusals of an unattended {@code undo} whose snapshots cover more than the typed times,
- * with the commands to run instead.
+ * Builds the errors of an unattended {@code undo} whose snapshots span a longer <em>period</em>
+ * than the <em>window</em> between the typed times. Each suggests commands, which {@link
+ * CommandRenderer} renders on a line of their own.
  *
- * @param repeatedOptions the typed options that a {@link SuggestedUndo} lacks, such as {@code
- *     --confirm}
+ * @param repeatedOptions the typed options that a {@link SuggestedUndo} lacks, such as --confirm
  */
 record PeriodRefusal(
     UndoTimes times, CommandRenderer commandRenderer, List<String> repeatedOptions) {
@@ -33,7 +33,7 @@ record PeriodRefusal(
     String keepAdvice =
         hasChangesInsideWindow(refusedUndo)
             ? commandExcludingOutsideWrites(refusedUndo, refusedUndo.inputs().toArgument())
-                .map("To keep those writes, run:"::concat)
+                .map(command -> "To keep those writes, run:" + command)
                 .orElse(
                     "To keep those writes, list the other changes in a file, and pass it to --paths.")
             : "The plan has no other change, so check your times.";
@@ -43,7 +43,9 @@ record PeriodRefusal(
                 describeWritesOutsideWindow(refusedUndo),
                 keepAdvice,
                 refusedUndo.inputs().snapshots().getFirst().takenAt(),
-                commandWithSnapshotLocations(refusedUndo).map(":"::concat).orElse(".")));
+                commandWithSnapshotLocations(refusedUndo)
+                    .map(command -> ":" + command)
+                    .orElse(".")));
   }
 
   /**
@@ -89,8 +91,8 @@ record PeriodRefusal(
     SnapshotGap gap = endTimeGap();
     String requestSentence =
         TimeConverter.parseDateTime(times.typedFrom())
-            .map(start ->
-                "You asked to revert changes from %s to %s.".formatted(start, gap.requestedTime()))
+            .map(from ->
+                "You asked to revert changes from %s to %s.".formatted(from, gap.requestedTime()))
             .orElse("You asked to revert changes up to %s.".formatted(gap.requestedTime()));
     return gap.nextSnapshot()
         .map(next ->
@@ -102,9 +104,8 @@ record PeriodRefusal(
   }
 
   /**
-   * Returns a sentence with the command for a plan. That command would be refused too if it
-   * reverted writes outside the typed times. So it excludes those writes, or else selects the
-   * snapshots by their locations.
+   * Returns a sentence with a command that won't be refused for writes outside the window. It
+   * excludes those writes, or else names the snapshots by their locations, and so has no window.
    */
   private String commandAdvice(String purpose, ReviewableUndo undo, Optional<String> toArgument)
       throws IOException {
@@ -120,17 +121,17 @@ record PeriodRefusal(
         .orElse("");
   }
 
-  /**
-   * Returns the command that keeps the writes outside the typed times, unless {@code --exclude}
-   * can't name them, or nothing else would be left.
-   */
+  /** Returns the command with an {@code --exclude} for each write outside the window, if any. */
   private Optional<String> commandExcludingOutsideWrites(
       ReviewableUndo undo, Optional<String> toArgument) throws IOException {
     Set<FullPath> outsidePaths = undo.plan().pathsWrittenOutsideWindow();
-    return outsidePaths.isEmpty()
-            || (hasChangesInsideWindow(undo) && undo.plannedRun().canExclude(outsidePaths))
-        ? render(undo, undo.inputs().fromArgument(), toArgument, outsidePaths)
-        : Optional.empty();
+    if (!outsidePaths.isEmpty()) {
+      boolean leavesChanges = hasChangesInsideWindow(undo);
+      if (!leavesChanges || !undo.plannedRun().canExclude(outsidePaths)) {
+        return Optional.empty();
+      }
+    }
+    return render(undo, undo.inputs().fromArgument(), toArgument, outsidePaths);
   }
 
   private Optional<String> commandWithSnapshotLocations(ReviewableUndo undo) {

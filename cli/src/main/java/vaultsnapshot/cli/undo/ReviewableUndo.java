@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.advice.VaultCommands;
 import vaultsnapshot.cli.approval.CliClusterConnection;
 import vaultsnapshot.cli.approval.PauseOptions;
@@ -59,16 +60,23 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
             inputs.warnings().addTo(plan()),
             downtime,
             plannedRun.selection().excludedPaths().stream().sorted().toList(),
-            Suggestions.of(
-                // A run's printed command sets its cluster only for itself.
-                arguments.revertsRun().orElse(false)
-                    ? inputs.access().commandRenderer().withExplicitCluster()
-                    : inputs.access().commandRenderer(),
-                SuggestedUndo.of(
-                    arguments, inputs.fromArgument(), inputs.toArgument(), enteredExclusions()),
-                plannedRun.differingPaths(),
-                /* canSuggestInteractiveUndo= */ false))
+            suggestions())
         .withAddedHints(hints());
+  }
+
+  private Suggestions suggestions() throws IOException {
+    CommandRenderer renderer = inputs.access().commandRenderer();
+    boolean isFromRevertFile = arguments.revertsRun().orElse(false);
+    if (isFromRevertFile) {
+      // A command from revert.txt sets the cluster's variables only for itself, not in the shell.
+      renderer = renderer.withExplicitCluster();
+    }
+    return Suggestions.of(
+        renderer,
+        SuggestedUndo.of(
+            arguments, inputs.fromArgument(), inputs.toArgument(), enteredExclusions()),
+        plannedRun.differingPaths(),
+        /* canSuggestInteractiveUndo= */ false);
   }
 
   private List<Hint> hints() {
@@ -96,11 +104,12 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
     return hints;
   }
 
+  /** Returns the paths dropped at the prompt, as {@code --exclude} options if those match. */
   private Exclusions enteredExclusions() throws IOException {
-    Set<FullPath> leftOutPaths = plannedRun.selection().droppedPaths().all();
-    return plannedRun.canExclude(leftOutPaths)
-        ? Exclusions.of(leftOutPaths, Set.of())
-        : Exclusions.of(Set.of(), leftOutPaths);
+    Set<FullPath> paths = plannedRun.selection().droppedPaths().all();
+    return plannedRun.canExclude(paths)
+        ? Exclusions.of(paths, /* promptOnlyPaths= */ Set.of())
+        : Exclusions.of(Set.of(), /* promptOnlyPaths= */ paths);
   }
 
   @Override
@@ -110,7 +119,7 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
 
   @Override
   public Confirmations approval(PauseOptions options) {
-    return new Confirmations(false, Optional.of(plannedRun.targetCluster()));
+    return new Confirmations(/* needsYes= */ false, Optional.of(plannedRun.targetCluster()));
   }
 
   @Override

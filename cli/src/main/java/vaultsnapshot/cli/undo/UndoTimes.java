@@ -44,6 +44,7 @@ record UndoTimes(
           "Invalid arguments", "FROM is later than TO. Specify the time before the incident first");
     }
     UndoTimes times = new UndoTimes(typedFrom, fromSnapshot, typedTo, toSnapshot, gap);
+    // With a gap, the period ends at a later snapshot, so TO may select the same one as FROM.
     if (gap.isEmpty() && times.selectsSameSnapshot()) {
       throw new InvalidInputException(
           "Invalid arguments",

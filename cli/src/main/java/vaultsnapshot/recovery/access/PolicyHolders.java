@@ -86,6 +86,7 @@ public final class PolicyHolders {
                 .merge(kindOf(name), 1, Integer::sum));
   }
 
+  /** Takes the kind from the first segment, as in {@code users/bob} or {@code map/teams/dev}. */
   private static String kindOf(String name) {
     return switch (name.replaceFirst("^map/", "").replaceFirst("(?s)s?/.*", "")) {
       case "user" -> "user";

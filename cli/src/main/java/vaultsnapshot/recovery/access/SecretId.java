@@ -28,10 +28,10 @@ import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
  */
 public record SecretId(String role, String accessor, String metadata, String createdAt) {
   /**
-   * Reads a snapshot's AppRole secret IDs that haven't expired, the oldest first.
+   * Reads the unexpired secret IDs of existing roles, the oldest first.
    *
    * @param prefixes the storage prefixes of the AppRole auth methods to search
-   * @param isWanted the filter that selects secret IDs by their storage keys
+   * @param isWanted selects secret IDs by their storage keys
    */
   public static List<SecretId> readAll(
       OpenSnapshot snapshot, List<String> prefixes, Predicate<String> isWanted, Instant now)

@@ -17,8 +17,11 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * Tracks the result for each item path while a plan is applied. It is thread-safe, because a step
- * can write its items in parallel.
+ * Tracks the result for each item path. It is thread-safe, because a step can write in parallel.
+ *
+ * <p>Each write begins with {@link #markSending}. Then {@link #markVerified} and {@link
+ * #markRefused} may each follow once, independently. A path counts as failed until {@link
+ * #markStepSucceeded} was called for all of its steps, so {@link #markFailed} only adds a reason.
  */
 final class PathOutcomes {
   private final IntConsumer progress;
@@ -43,6 +46,7 @@ final class PathOutcomes {
   /** For each path, the number of sent writes that Vault hasn't refused. */
   private final Map<FullPath, Integer> possiblyAppliedWriteCounts = new HashMap<>();
 
+  /** How to repair an item, which the result shows if its path stays unfinished. */
   record Advice(Note note, boolean appliesIfUntouched) {}
 
   PathOutcomes(List<WriteStep> steps, IntConsumer progress) {
@@ -126,19 +130,23 @@ final class PathOutcomes {
     for (FullPath path : remainingStepCounts.keySet()) {
       allSkips.add(new Skip(path, Skip.Category.FAILED, reasonsOf(path)));
     }
-    return RunResult.of(writtenPaths, allSkips, List.of());
+    return RunResult.of(writtenPaths, allSkips, /* notices= */ List.of());
+  }
+
+  private ItemProblem stateOf(FullPath path) {
+    if (unverifiedWriteCounts.containsKey(path)) {
+      return ItemProblem.STATE_UNKNOWN;
+    }
+    return touchedPaths.contains(path) ? ItemProblem.PARTLY_WRITTEN : ItemProblem.UNTOUCHED;
   }
 
   private List<Note> reasonsOf(FullPath path) {
-    ItemProblem state =
-        unverifiedWriteCounts.containsKey(path)
-            ? ItemProblem.STATE_UNKNOWN
-            : touchedPaths.contains(path) ? ItemProblem.PARTLY_WRITTEN : ItemProblem.UNTOUCHED;
+    ItemProblem state = stateOf(path);
     Optional<ItemProblem> explanation = Optional.ofNullable(explanations.get(path));
     Optional<Note> advice =
         Optional.ofNullable(adviceByPath.get(path))
             .filter(pathAdvice -> pathAdvice.appliesIfUntouched() || state != ItemProblem.UNTOUCHED)
-            // A remedy overwrites or deletes the item, which would lose the other version.
+            // The advice overwrites or deletes the item, which would lose the other version.
             .filter(_ -> !explanation.equals(Optional.of(ItemProblem.WRITTEN_MEANWHILE)))
             .map(Advice::note);
     return Stream.of(

@@ -1,9 +1,14 @@
 package vaultsnapshot.recovery.apply;
 
+import java.util.List;
+
 /**
  * The phases in which a plan's steps are applied, in order. Access is taken away first and granted
  * last, so an interrupted run never gives anyone access beyond what they had before it or would
  * have after it. No order can guarantee that for every deny rule or overlapping glob.
+ *
+ * <p>The {@code OPERATOR_} phases keep the operator's token working. The {@code DEFERRED_} phases
+ * hold the steps that it is denied until the run has returned its permissions.
  */
 public enum Phase {
   /** Writes storage records while clients are paused. They change atomically, in no order. */
@@ -16,8 +21,8 @@ public enum Phase {
    */
   REVOKE_ACCESS,
   /**
-   * Writes the auth method roles of which only the list of policies changes, unless they gain a
-   * policy whose text the plan changes too.
+   * Writes the roles in which only the list of policies changes. A role that gains a policy whose
+   * text changes too waits for {@link #ROLES}.
    */
   ROLE_POLICIES,
   /**
@@ -35,6 +40,7 @@ public enum Phase {
    * refers to its mount by the path that it is moved back to.
    */
   SYSTEM,
+  /** Writes policy texts, unless {@link WriteOrder} moves them to a later phase. */
   POLICIES,
   /**
    * Attaches the policies that the operator's own entity and groups gain, so that the operator has
@@ -43,16 +49,9 @@ public enum Phase {
   OPERATOR_POLICIES,
   /** Writes the text of the policies that {@link #OPERATOR_POLICIES} has detached. */
   DETACHED_POLICIES,
-  /**
-   * Runs the checks and data writes that had to wait until the operator's token regained a
-   * permission. This phase is used if at least one of them concerns access. Otherwise the writes
-   * wait for {@code DEFERRED_DATA}.
-   */
+  /** Runs the checks and data writes that were denied at first, if any of them changes access. */
   DEFERRED_ACCESS,
-  /**
-   * Writes the policies that had to wait until the operator's token regained a permission, and the
-   * policies that must follow the access changes in {@link #DEFERRED_ACCESS}.
-   */
+  /** Writes the policy texts that were denied at first, or must follow the previous phase. */
   DEFERRED_POLICIES,
   /**
    * Adds the operator to groups early, unless {@code IDENTITIES} has yet to create one of those
@@ -61,20 +60,24 @@ public enum Phase {
   OPERATOR_MEMBERSHIPS,
   /** Creates entities and groups, and writes their names, metadata and final policies. */
   IDENTITIES,
+  /** Adds the remaining group members. */
   MEMBERSHIPS,
+  /** Writes the remaining auth method roles. */
   ROLES,
   /** Adds or moves aliases, and enables entities. */
   ENABLE_LOGINS,
-  /**
-   * Runs the data writes that had to wait until the operator's token regained a permission, if none
-   * of them concerns access.
-   */
+  /** Runs the data writes that were denied at first, if none of them changes access. */
   DEFERRED_DATA,
   /**
    * Runs the writes that could take permissions from the operator's own token, and on which no
    * other write depends. See {@link WriteOrder}.
    */
   OPERATOR_ACCESS_LOSS;
+
+  Phase previous() {
+    List<Phase> phases = List.of(values());
+    return phases.get(phases.indexOf(this) - 1);
+  }
 
   /**
    * Returns whether this phase's steps are skipped after an access change or mount move has failed

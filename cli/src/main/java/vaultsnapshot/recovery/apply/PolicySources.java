@@ -67,6 +67,7 @@ public record PolicySources(
       policiesOrGroups.remove(change.policyOrGroup());
     }
     Map<String, Set<String>> setsAfter = new HashMap<>(setsBefore);
+    // An identity that couldn't be read stays missing, because its other entries are unknown.
     setsAfter.replace(change.identityId(), policiesOrGroups);
     return setsAfter;
   }
@@ -78,7 +79,7 @@ public record PolicySources(
     while (!idsToVisit.isEmpty()) {
       String id = idsToVisit.remove();
       if (!policiesByIdentity.containsKey(id)) {
-        return true;
+        return true; // It couldn't be read, so it may have any policy.
       }
       if (visitedIds.add(id)) {
         policyNames.addAll(policiesByIdentity.get(id));

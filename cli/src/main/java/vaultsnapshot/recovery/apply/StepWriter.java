@@ -199,12 +199,14 @@ public final class StepWriter {
 
   /** Sets the advice for an unfinished write that running the command again wouldn't repair. */
   public void setAdviceIfUnfinished(FullPath path, Note advice) {
-    outcomes.setAdvice(requireListed(path), new PathOutcomes.Advice(advice, true));
+    outcomes.setAdvice(
+        requireListed(path), new PathOutcomes.Advice(advice, /* appliesIfUntouched= */ true));
   }
 
   /** Like {@link #setAdviceIfUnfinished}, but not shown if the item is known to be untouched. */
   public void setAdviceIfPartlyWritten(FullPath path, Note advice) {
-    outcomes.setAdvice(requireListed(path), new PathOutcomes.Advice(advice, false));
+    outcomes.setAdvice(
+        requireListed(path), new PathOutcomes.Advice(advice, /* appliesIfUntouched= */ false));
   }
 
   public void clearAdvice(FullPath path) {

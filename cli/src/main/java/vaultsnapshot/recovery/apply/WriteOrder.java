@@ -5,19 +5,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Sorts a plan's steps by phase, and keeps the planner's order within each phase. Two kinds of step
- * move to a later phase, so that the operator's token keeps the permissions that the remaining
- * writes need.
+ * move to a later phase, so that the operator's token keeps the permissions that it needs.
  *
- * <p>A step that could take permissions from that token is delayed to the end, or until just before
- * the first step whose grant of access is only safe after it.
+ * <p>A step with a lockout risk goes last, or just before the first step that depends on it. For
+ * example, a policy must be detached from the operator's group before its text grants more.
  *
- * <p>A step that the token isn't allowed to write yet follows the steps that could return its
- * permissions. Removals of access, changes to only a role's policies, and mount moves never wait
- * for this reason, because every grant depends on them.
+ * <p>A step that the token is denied at first follows the steps that could return its permissions.
+ * REVOKE_ACCESS, ROLE_POLICIES and MOUNT_MOVES never wait so, because every grant depends on them.
  */
 final class WriteOrder {
   private static final Comparator<WriteStep> BY_PHASE_THEN_LOCKOUT_RISK =
@@ -79,12 +76,15 @@ final class WriteOrder {
 
   private Phase phaseOfPolicy(WriteStep policyStep) {
     AccessGain attachment = AccessGain.ofAttached(policyStep.accessGain().widenedNames());
-    if (operatorGroupSteps.stream()
-        .anyMatch(groupStep ->
-            groupStep.namespace().equals(policyStep.namespace())
-                && groupStep.accessGain().overlaps(attachment))) {
+    boolean getsAttachedToOperator =
+        operatorGroupSteps.stream()
+            .filter(step -> step.namespace().equals(policyStep.namespace()))
+            .anyMatch(step -> step.accessGain().overlaps(attachment));
+    if (getsAttachedToOperator) {
+      // The text must be right before the next phase attaches the policy.
       return Phase.POLICIES;
     }
+    // Policies follow the deferred access changes, unless the operator may need them for those.
     if (policyStep.isDeniedAtStart() || (defersAccess && !policyStep.mayRestoreOperatorAccess())) {
       return Phase.DEFERRED_POLICIES;
     }
@@ -94,15 +94,15 @@ final class WriteOrder {
   }
 
   private static WriteStep delayRiskyStep(WriteStep riskyStep, List<WriteStep> allSteps) {
-    return riskyStep.withPhase(
+    Optional<Phase> firstDependentPhase =
         allSteps.stream()
-            .filter(otherStep -> otherStep.phase().compareTo(riskyStep.phase()) > 0)
-            .filter(otherStep ->
-                otherStep.dependsOn(riskyStep)
-                    || (otherStep.isDeniedAtStart() && riskyStep.mayRestoreOperatorAccess()))
+            .filter(step -> step.phase().compareTo(riskyStep.phase()) > 0)
+            .filter(step ->
+                step.dependsOn(riskyStep)
+                    || (step.isDeniedAtStart() && riskyStep.mayRestoreOperatorAccess()))
             .map(WriteStep::phase)
-            .min(Comparator.naturalOrder())
-            .map(new TreeSet<>(List.of(Phase.values()))::lower)
-            .orElse(Phase.OPERATOR_ACCESS_LOSS));
+            .min(Comparator.naturalOrder());
+    return riskyStep.withPhase(
+        firstDependentPhase.map(Phase::previous).orElse(Phase.OPERATOR_ACCESS_LOSS));
   }
 }

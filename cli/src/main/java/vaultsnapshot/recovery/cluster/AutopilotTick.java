@@ -50,7 +50,10 @@ public final class AutopilotTick {
    */
   public Optional<Instant> observeTickTime() throws InterruptedException {
     try {
-      Optional<Instant> firstTick = readHasCustomInterval() ? Optional.empty() : awaitTick();
+      if (readHasCustomInterval()) {
+        return Optional.empty();
+      }
+      Optional<Instant> firstTick = awaitTick();
       if (firstTick.isEmpty()) {
         return firstTick;
       }

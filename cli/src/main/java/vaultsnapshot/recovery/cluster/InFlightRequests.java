@@ -62,8 +62,7 @@ public record InFlightRequests(VaultSession cluster, PollingClock pollingClock) 
       return;
     }
     onWait.accept(printableRequests(runningRequests));
-    // Don't use polling.until here, which ignores errors. An error must end this long wait, because
-    // it shows that the node has failed.
+    // Don't use pollUntil, which ignores errors. An error shows that the node has failed.
     Instant deadline = pollingClock.clock().instant().plus(MAX_WAIT);
     while (!retainStillRunning(runningRequests).isEmpty()) {
       if (pollingClock.clock().instant().isAfter(deadline)) {
@@ -96,6 +95,7 @@ public record InFlightRequests(VaultSession cluster, PollingClock pollingClock) 
     return requests;
   }
 
+  /** Returns each request's method and path by its ID, or empty if they can't be listed. */
   private Optional<Map<String, String>> listExceptHarmless()
       throws VaultException, InterruptedException {
     Optional<Map<String, String>> listing =

@@ -84,7 +84,7 @@ public record MountCheck(Map<String, String> errorsByMount, List<String> uncheck
     return error.contains("tainted");
   }
 
-  /** Sends a help request, which reaches the backend, changes nothing, and needs no policy. */
+  /** Sends a help request. It reaches the backend, changes nothing, and any token may send it. */
   public static Optional<String> probeForError(DataApi api, String path)
       throws InterruptedException {
     try {

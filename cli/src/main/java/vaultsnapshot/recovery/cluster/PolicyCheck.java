@@ -23,7 +23,7 @@ import vaultsnapshot.vault.DataApi;
  * @param isComplete whether the token may read all policies
  */
 public record PolicyCheck(Map<String, String> errorsByPolicy, boolean isComplete) {
-  public static final PolicyCheck NOT_POSSIBLE = new PolicyCheck(Map.of(), false);
+  public static final PolicyCheck NOT_POSSIBLE = new PolicyCheck(Map.of(), /* isComplete= */ false);
 
   public static PolicyCheck checkAll(VaultSession session, boolean isOpenBao)
       throws IOException, InterruptedException {
@@ -66,6 +66,7 @@ public record PolicyCheck(Map<String, String> errorsByPolicy, boolean isComplete
       DataApi api, String path, Map<String, String> errorsByPolicy, AtomicBoolean isComplete)
       throws InterruptedException {
     try {
+      // A read makes Vault parse the policy, and fails if that does.
       if (!api.canRead(path)) {
         isComplete.set(false);
       }

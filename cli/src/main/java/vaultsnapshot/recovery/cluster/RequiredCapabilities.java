@@ -57,11 +57,9 @@ public enum RequiredCapabilities {
           """);
 
   /**
-   * The rules for restoring a snapshot. {@code RESTORE} and {@code PAUSE} share them, because a
-   * pause also restores a snapshot.
-   *
-   * <p>Listing the quotas has an exact rule, because Vault would apply a rule for {@code sys/*} to
-   * that request before it tries {@code sys/quotas/rate-limit/*}.
+   * The rules for restoring a snapshot, which a pause does too. {@code sys/quotas/rate-limit} has
+   * an exact rule, because for a list request Vault would prefer {@code sys/*} to the glob below
+   * it.
    */
   private static final String SHARED_RESTORE_RULES =
       """

@@ -66,10 +66,10 @@ public record StandbyCheck(VaultSession cluster, TargetCluster target, PollingCl
           DataApi.of(cluster.withNode(cluster.node().withAddress(address)), "")
               .withTimeout(RESPONSE_TIMEOUT);
       if (!hasUniqueAddress || !probeIsUnsealed(address)) {
-        problems.add(new StandbyProblem(name, false));
+        problems.add(new StandbyProblem(name, /* isResponding= */ false));
       } else if (!pollingClock.pollUntil(
           CATCH_UP_TIMEOUT, () -> servesExpectedValues(api, expected))) {
-        problems.add(new StandbyProblem(name, true));
+        problems.add(new StandbyProblem(name, /* isResponding= */ true));
       }
     }
     return problems;

@@ -22,6 +22,8 @@ import vaultsnapshot.vault.StatusApi;
  * <p>The node's configuration can filter out metrics. So this class makes test writes, which
  * create, update and delete a marker in the token's cubbyhole, and trusts the counters only if they
  * show those writes.
+ *
+ * <p>Call {@link #start}, and later {@link #awaitEndOfInterval()} before each read of the counts.
  */
 public final class WriteCounters implements AutoCloseable {
   private static final String MARKER_CREATE_METRIC = "route.create.cubbyhole-";
@@ -98,6 +100,7 @@ public final class WriteCounters implements AutoCloseable {
   /** Waits for a new metrics interval to begin, and counts requests from then on. */
   public void start() throws UnusableException, InterruptedException {
     awaitEndOfInterval();
+    // The node shows its last finished interval, so the one that has just begun is the next.
     countingSince = intervals.lastKey().plus(MetricsInterval.LENGTH);
     sendTestWrites();
     // Poll in the background: the node reports only its last interval, and taking a snapshot can
@@ -158,6 +161,7 @@ public final class WriteCounters implements AutoCloseable {
       Map<String, Long> allCounts, Map<String, Long> commandCounts) throws UnusableException {
     Map<String, Long> clientCounts = new TreeMap<>(allCounts);
     commandCounts.forEach((name, count) -> clientCounts.merge(name, -count, Long::sum));
+    // The test's token lookup proves that the token and lease metrics aren't filtered out.
     boolean showsTokenLookup =
         allCounts.containsKey("token.lookup")
             && allCounts.keySet().stream()

@@ -23,20 +23,13 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * How an item in a snapshot differs from the running cluster, and what writing it back would do.
- * Contains no secrets.
+ * Contains no secrets. The {@code with} methods add to the lists. Those for hashes, paths and
+ * history do nothing while the state is {@code SAME}, so add field diffs and remarks first.
  *
- * @param state whether the item is missing, differs, or needs no write
- * @param liveValuesHash a hash of the item's values in the running cluster, so that a change after
- *     planning is noticed
- * @param remarks the side effects of the write; for {@link State#WONT_WRITE}, the reasons why the
- *     item isn't written
- * @param omissions the parts of the item that aren't recovered, either on purpose or because this
- *     cluster has no equivalent
- * @param problems the parts that won't be recovered or won't work afterwards, and that make the
- *     command fail
- * @param writtenPaths the current paths of the items that the write changes, its own first. Empty
- *     if that is only the path in the plan
- * @param diffFromReplacedItem see {@link PlannedChange#diffFromReplacedItem}
+ * @param liveValuesHash a hash of the item's current values, which shows a change after planning
+ * @param remarks the side effects of the write; for {@link State#WONT_WRITE}, the reasons
+ * @param omissions the parts that aren't recovered, on purpose or for lack of an equivalent here
+ * @param problems the parts that won't be recovered or won't work, and make the command fail
  */
 public record Difference(
     State state,
@@ -46,12 +39,18 @@ public record Difference(
     List<Note> omissions,
     List<Note> problems,
     Set<Mark> marks,
-    Optional<EarlierKvVersion> formerKvVersion,
-    List<FullPath> writtenPaths,
-    Optional<List<FieldDiff>> diffFromReplacedItem) {
+    PlanDetails details) {
 
   public static final Difference MISSING = of(State.MISSING, List.of());
   public static final Difference SAME = of(State.SAME, List.of());
+
+  /** The facts that are only passed on to the {@link PlannedChange}, which explains them. */
+  record PlanDetails(
+      Optional<EarlierKvVersion> formerVersion,
+      List<FullPath> writtenPaths,
+      Optional<List<FieldDiff>> diffFromReplacedItem) {
+    static final PlanDetails NONE = new PlanDetails(Optional.empty(), List.of(), Optional.empty());
+  }
 
   public enum State {
     /** The item doesn't exist in the running cluster. */
@@ -63,9 +62,7 @@ public record Difference(
     DIFFERENT,
     /** The item differs, and the write would destroy its current value. */
     WOULD_DESTROY_VALUE,
-    /**
-     * A write would change nothing. If the value is going to change by itself, a remark says so.
-     */
+    /** A write would change nothing. If the value will change by itself, a remark says so. */
     SAME,
     /** The item differs, but a write is impossible or unnecessary. The remarks say why. */
     WONT_WRITE
@@ -99,9 +96,7 @@ public record Difference(
         List.of(),
         List.of(),
         Set.of(),
-        Optional.empty(),
-        List.of(),
-        Optional.empty());
+        PlanDetails.NONE);
   }
 
   public static Difference ofFields(State stateIfDifferent, List<FieldDiff> fieldDiffs) {
@@ -143,63 +138,28 @@ public record Difference(
   }
 
   public Difference withWrittenPaths(List<FullPath> paths) {
-    return state == State.SAME
-        ? this
-        : new Difference(
-            state,
-            liveValuesHash,
-            fieldDiffs,
-            remarks,
-            omissions,
-            problems,
-            marks,
-            formerKvVersion,
-            concatDistinct(writtenPaths, paths),
-            diffFromReplacedItem);
+    if (state == State.SAME) {
+      return this;
+    }
+    List<FullPath> allPaths = concatDistinct(details.writtenPaths, paths);
+    return with(new PlanDetails(details.formerVersion, allPaths, details.diffFromReplacedItem));
   }
 
   public Difference withFormerVersion(Optional<EarlierKvVersion> version) {
-    return new Difference(
-        state,
-        liveValuesHash,
-        fieldDiffs,
-        remarks,
-        omissions,
-        problems,
-        marks,
-        version,
-        writtenPaths,
-        diffFromReplacedItem);
+    return with(new PlanDetails(version, details.writtenPaths, details.diffFromReplacedItem));
   }
 
-  public Difference withDiffFromReplacedItem(Optional<List<FieldDiff>> comparison) {
-    return new Difference(
-        state,
-        liveValuesHash,
-        fieldDiffs,
-        remarks,
-        omissions,
-        problems,
-        marks,
-        formerKvVersion,
-        writtenPaths,
-        comparison.or(() -> diffFromReplacedItem));
+  public Difference withDiffFromReplacedItem(Optional<List<FieldDiff>> diff) {
+    return diff.isEmpty()
+        ? this
+        : with(new PlanDetails(details.formerVersion, details.writtenPaths, diff));
   }
 
   public Difference withMark(Mark mark) {
     Set<Mark> newMarks = EnumSet.of(mark);
     newMarks.addAll(marks);
     return new Difference(
-        state,
-        liveValuesHash,
-        fieldDiffs,
-        remarks,
-        omissions,
-        problems,
-        newMarks,
-        formerKvVersion,
-        writtenPaths,
-        diffFromReplacedItem);
+        state, liveValuesHash, fieldDiffs, remarks, omissions, problems, newMarks, details);
   }
 
   /** Marks what the write does to the versions of an existing KV v2 secret. */
@@ -247,29 +207,35 @@ public record Difference(
         && remarks.equals(plannedDifference.remarks);
   }
 
+  public List<FullPath> writtenPaths() {
+    return details.writtenPaths;
+  }
+
   public boolean hasRemark(Note.Code remark) {
     return remarks.stream().anyMatch(note -> note.is(remark));
   }
 
   public PlannedChange toPlannedChange(
       FullPath path, Optional<AccessChange> accessChange, boolean needsPause) {
+    boolean replacesData =
+        marks.contains(Mark.REPLACES_HISTORY)
+            || (!marks.contains(Mark.KEEPS_HISTORY) && action() != PlannedChange.Action.CREATE);
     return new PlannedChange(
         path,
         action(),
         fieldDiffs,
-        diffFromReplacedItem,
+        details.diffFromReplacedItem,
         omissions.isEmpty() ? remarks : concatDistinct(remarks, omissions),
         hasRemark(SideEffect.UNRECOGNIZED_RECORD)
             ? Optional.of(AccessChange.WITHOUT_DETAILS)
             : accessChange,
         needsPause,
-        marks.contains(Mark.REPLACES_HISTORY)
-            || (!marks.contains(Mark.KEEPS_HISTORY) && action() != PlannedChange.Action.CREATE),
-        formerKvVersion,
-        writtenPaths.isEmpty() ? List.of(path) : writtenPaths,
+        replacesData,
+        details.formerVersion,
+        details.writtenPaths.isEmpty() ? List.of(path) : details.writtenPaths,
         WriteTimes.UNKNOWN,
         liveValuesHash,
-        Optional.empty());
+        /* movedMountHash= */ Optional.empty());
   }
 
   private PlannedChange.Action action() {
@@ -279,44 +245,33 @@ public record Difference(
     if (marks.contains(Mark.DELETES_CURRENT)) {
       return PlannedChange.Action.DELETE;
     }
-    if ((hasRemark(SideEffect.RECREATED) || hasRemark(SideEffect.RENAMES_KEY))
-        && omissions.stream()
-            .noneMatch(note ->
-                note.is(MergeSkipReason.KEPT_CREDENTIALS)
-                    || note.is(OmissionReason.ID_OF_COPY)
-                    || note.is(OmissionReason.ID_IN_OTHER_CLUSTER))) {
+    boolean isOtherItem = hasRemark(SideEffect.RECREATED) || hasRemark(SideEffect.RENAMES_KEY);
+    if (isOtherItem && omissions.stream().noneMatch(Difference::keepsIdOrCredentials)) {
       return PlannedChange.Action.REPLACE;
     }
     return state == State.MISSING ? PlannedChange.Action.CREATE : PlannedChange.Action.UPDATE;
   }
 
+  private static boolean keepsIdOrCredentials(Note omission) {
+    return omission.is(MergeSkipReason.KEPT_CREDENTIALS)
+        || omission.is(OmissionReason.ID_OF_COPY)
+        || omission.is(OmissionReason.ID_IN_OTHER_CLUSTER);
+  }
+
   private Difference withComparison(
       State state, long newLiveValuesHash, List<FieldDiff> fieldDiffs, List<Note> remarks) {
     return new Difference(
-        state,
-        newLiveValuesHash,
-        fieldDiffs,
-        remarks,
-        omissions,
-        problems,
-        marks,
-        formerKvVersion,
-        writtenPaths,
-        diffFromReplacedItem);
+        state, newLiveValuesHash, fieldDiffs, remarks, omissions, problems, marks, details);
   }
 
   private Difference withOmissionsAndProblems(List<Note> newOmissions, List<Note> problems) {
     return new Difference(
-        state,
-        liveValuesHash,
-        fieldDiffs,
-        remarks,
-        newOmissions,
-        problems,
-        marks,
-        formerKvVersion,
-        writtenPaths,
-        diffFromReplacedItem);
+        state, liveValuesHash, fieldDiffs, remarks, newOmissions, problems, marks, details);
+  }
+
+  private Difference with(PlanDetails details) {
+    return new Difference(
+        state, liveValuesHash, fieldDiffs, remarks, omissions, problems, marks, details);
   }
 
   private static <T> List<T> concatDistinct(List<T> first, List<T> second) {

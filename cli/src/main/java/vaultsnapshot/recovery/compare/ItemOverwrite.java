@@ -31,8 +31,9 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
 /**
- * Plans the write of an old item over one that exists in the running cluster. Either the old
- * records are written whole, or the old settings are combined with the current credentials.
+ * Plans the write of an old item over one that exists in the running cluster. The old records are
+ * written whole if the user asked for the old credentials ({@code revertsCredentials}), or if the
+ * item has none. Otherwise, the old settings are combined with the current credentials.
  */
 final class ItemOverwrite {
   private final StoredItem oldItem;
@@ -61,10 +62,9 @@ final class ItemOverwrite {
       return new Write(difference.withMark(Difference.Mark.RECREATED), oldRecords());
     }
 
-    boolean keepsCredentials =
-        !revertsCredentials && !currentPart.type().fieldRules().credentialFields().isEmpty();
+    boolean hasCredentials = !currentPart.type().fieldRules().credentialFields().isEmpty();
     Write write =
-        keepsCredentials
+        hasCredentials && !revertsCredentials
             ? planOldSettings(settingDiffs, lostCredentials, boundFields)
             : planOldRecords(settingDiffs, lostCredentials);
     return comparison.isRecreated()
@@ -187,6 +187,7 @@ final class ItemOverwrite {
     Map<String, byte[]> records = new TreeMap<>(oldItem.records());
     // Don't bring back secret IDs that may have expired or been used up.
     records.keySet().removeAll(oldItem.secretIdKeysPossiblySpentBy(currentItem));
+    // Extra records, such as an OIDC key's public keys, belong to the credentials.
     if (!revertsCredentials) {
       records.keySet().removeAll(oldItem.extraStorageKeys());
     }
@@ -226,9 +227,9 @@ final class ItemOverwrite {
   private JsonObject recordWithCurrentCredentials(List<String> boundFields) {
     FieldRules rules = oldItem.fieldRules();
     JsonObject fields = oldItem.fields().deepCopy();
-    for (Collection<String> keptKeys :
+    for (Collection<String> names :
         List.of(rules.credentialFields(), rules.ignoredFields(), boundFields)) {
-      FieldRules.copyFields(keptKeys, currentItem.fields().deepCopy(), fields);
+      FieldRules.copyFields(names, currentItem.fields().deepCopy(), fields);
     }
     FieldRules.copyFields(
         rules.erasedPasswordFields(oldItem.fields(), currentItem.fields()),
