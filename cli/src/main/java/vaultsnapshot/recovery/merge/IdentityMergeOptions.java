@@ -14,10 +14,7 @@ public record IdentityMergeOptions(
     boolean overwritesExisting, boolean keepsOriginalIds, boolean matchesByName) {
   public static final IdentityMergeOptions UNDO = new IdentityMergeOptions(true, true, false);
 
-  /**
-   * Returns whether recovering a deleted entity or group may replace a newer one that has the same
-   * name.
-   */
+  /** Returns whether a recovered entity or group may replace a newer one with the same name. */
   boolean replacesNamesakes() {
     return overwritesExisting && keepsOriginalIds;
   }

@@ -27,10 +27,7 @@ final class ItemMerge {
   private final DeletedItemMerge deletedItemMerge;
   private final EditedItemMerge editedItemMerge;
 
-  /**
-   * The item IDs of the private keys and default settings that are recovered without being
-   * selected, because a selected CA needs them.
-   */
+  /** The item IDs of the private keys and default settings that the selected CAs need. */
   private final Set<String> idsNeededByCas = new HashSet<>();
 
   ItemMerge(ThreeStates states, UndoSelection selection) {
@@ -54,12 +51,10 @@ final class ItemMerge {
     states.after.items().values().stream()
         .filter(StoredItem::isSettings)
         .forEach(settings -> candidateItems.putIfAbsent(settings.id(), settings));
-    MergeResult mergeResult =
-        MergeResult.join(
-            candidateItems.values().stream()
-                .filter(item -> !item.parsedKey().isQuota())
-                .map(this::merge));
-    return withoutDefaultsOfMissingItems(withUniqueNames(mergeResult));
+    candidateItems.values().removeIf(item -> item.parsedKey().isQuota()); // See QuotaMerge.
+
+    MergeResult result = MergeResult.join(candidateItems.values().stream().map(this::merge));
+    return withoutDefaultsOfMissingItems(withUniqueNames(result));
   }
 
   private MergeResult merge(StoredItem storedItem) {
@@ -151,9 +146,7 @@ final class ItemMerge {
     return mergeResult;
   }
 
-  /**
-   * Skips reverting a mount's default issuer or key if that issuer or key won't exist afterwards.
-   */
+  /** Skips reverting a mount's default issuer or key if its target won't exist afterwards. */
   private MergeResult withoutDefaultsOfMissingItems(MergeResult mergeResult) {
     Set<String> idsAfterMerge = new HashSet<>(states.now.items().keySet());
     itemWritesOf(mergeResult).forEach(write -> idsAfterMerge.add(write.wantedOrCurrent().id()));

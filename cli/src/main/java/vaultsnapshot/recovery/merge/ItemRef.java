@@ -25,18 +25,10 @@ public record ItemRef(String id, FullPath path, List<FullPath> alternativePaths)
   }
 
   ItemRef withAlternativePath(FullPath alternativePath) {
-    return alternativePath.equals(path)
-        ? this
-        : new ItemRef(
-            id,
-            path,
-            Stream.concat(alternativePaths.stream(), Stream.of(alternativePath)).toList());
+    Stream<FullPath> paths = Stream.concat(alternativePaths.stream(), Stream.of(alternativePath));
+    return alternativePath.equals(path) ? this : new ItemRef(id, path, paths.toList());
   }
 
-  /**
-   * Returns this reference with one more path that selects the item, such as its path after the
-   * incident. An empty argument adds nothing.
-   */
   ItemRef withAlternativePath(Optional<FullPath> alternativePath) {
     return alternativePath.map(this::withAlternativePath).orElse(this);
   }

@@ -16,10 +16,7 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  *     subgroup, as a parent ID, and an entity's membership in the group, as a member ID
  */
 public record Membership(String groupId, String memberId, boolean isMemberAGroup) {
-  /**
-   * Returns the memberships that Vault stores in this group: those of its member entities, and its
-   * own memberships in its parent groups.
-   */
+  /** Returns the memberships of the group's entities, and its own in its parent groups. */
   public static Stream<Membership> storedIn(Identity group) {
     return Stream.concat(
         group.memberIds().stream().map(entity -> new Membership(group.id(), entity, false)),
@@ -37,7 +34,6 @@ public record Membership(String groupId, String memberId, boolean isMemberAGroup
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
-  /** Returns the IDs of the members that are groups. */
   public static Set<String> subgroupIdsIn(List<Membership> memberships) {
     return memberships.stream()
         .filter(Membership::isMemberAGroup)
@@ -45,23 +41,16 @@ public record Membership(String groupId, String memberId, boolean isMemberAGroup
         .collect(Collectors.toSet());
   }
 
-  /**
-   * Returns the ID of the group in which Vault stores this membership: the member if it is a
-   * subgroup, and otherwise the containing group.
-   */
+  /** Returns the group that stores this membership: the subgroup, or else the entity's group. */
   public String storingGroupId() {
     return isMemberAGroup ? memberId : groupId;
   }
 
-  /**
-   * Returns the ID of the side that doesn't store this membership: the parent group of a subgroup,
-   * or the member entity.
-   */
+  /** Returns the side that doesn't store this membership: the parent group, or the entity. */
   public String referencedId() {
     return isMemberAGroup ? groupId : memberId;
   }
 
-  /** Returns this membership with its group and member IDs replaced, where the map has them. */
   public Membership withIds(Map<String, String> idReplacements) {
     return new Membership(
         idReplacements.getOrDefault(groupId, groupId),

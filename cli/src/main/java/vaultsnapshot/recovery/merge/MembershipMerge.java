@@ -33,13 +33,9 @@ final class MembershipMerge {
   private final UndoMode mode;
   private final Predicate<PolicyName> isDenyingPolicy;
 
-  /**
-   * The merged member entity IDs of each changed group, by group ID. The next field holds the
-   * merged parent IDs. Both are applied once at the end, because a group can have thousands of
-   * members.
-   */
+  // The merged IDs of each changed group, by group ID. They are applied once at the end, because a
+  // group can have thousands of members.
   private final Map<String, Set<String>> memberIdsByGroup = new HashMap<>();
-
   private final Map<String, Set<String>> parentIdsByGroup = new HashMap<>();
 
   /** The memberships in the running cluster, except those that the merge removes. */
@@ -100,7 +96,6 @@ final class MembershipMerge {
     }
   }
 
-  /** Removes a membership that the incident has added. */
   private void revertAddition(Membership membership) {
     String storingId = membership.storingGroupId();
     String referencedId = membership.referencedId();
@@ -123,10 +118,7 @@ final class MembershipMerge {
     }
   }
 
-  /**
-   * Returns whether a membership is part of a group that the incident added. Such a group is kept,
-   * and so are its member entities and its added subgroups.
-   */
+  /** A group that the incident added is kept, with its entities and its added subgroups. */
   private boolean isKeptWithAddedGroup(Membership membership) {
     return !existedBefore(membership.groupId())
         && !existedBefore(membership.storingGroupId())
@@ -206,10 +198,7 @@ final class MembershipMerge {
         List.of(draft.refOf(membership.groupId()).path().text()));
   }
 
-  /**
-   * Restores a membership that the incident has removed. This includes the memberships of a deleted
-   * entity or group that is being recovered.
-   */
+  /** Restores a membership that the incident removed, alone or by deleting one of its sides. */
   private void revertRemoval(Membership membership) {
     if (isSelectedAndWillExist(membership.storingGroupId())) {
       revertRemovalFor(membership, membership.storingGroupId(), membership.referencedId());
@@ -246,7 +235,6 @@ final class MembershipMerge {
     }
   }
 
-  /** Reports a membership whose opposite side is gone, excluded or can't be written. */
   private void reportUnavailableSide(Membership membership, String selectedId, String oppositeId) {
     // Another entity or group may have taken the name of a side that is gone. That doesn't matter
     // if an exclusion or a conflict already explains the missing membership.

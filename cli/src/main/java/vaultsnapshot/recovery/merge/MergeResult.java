@@ -25,10 +25,6 @@ public record MergeResult(
     List<WantedWrite> wantedWrites, List<UnrevertedChange> unrevertedChanges) {
   static final MergeResult NOTHING = new MergeResult(List.of(), List.of());
 
-  /**
-   * Computes the writes that revert the selected changes, from the cluster's states before the
-   * incident, after it, and now.
-   */
   public static MergeResult of(ThreeStates states, UndoSelection selection) {
     MergeResult mountResult = new MountMerge(states, selection).run();
     // A quota or alias can only be reverted if its mount exists afterwards, so collect the mounts
@@ -67,15 +63,14 @@ public record MergeResult(
   private MergeResult withOneEntryPerDeletedNamespace() {
     Set<FullPath> deletedNamespaces =
         unrevertedChanges.stream()
-            .filter(
-                unrevertedChange -> unrevertedChange.reason() == MergeSkipReason.NAMESPACE_DELETED)
+            .filter(change -> change.reason() == MergeSkipReason.NAMESPACE_DELETED)
             .flatMap(namespace -> namespace.details().stream())
             .map(FullPath::new)
             .collect(Collectors.toSet());
     List<UnrevertedChange> remainingChanges = new ArrayList<>(unrevertedChanges);
-    remainingChanges.removeIf(unrevertedChange ->
-        unrevertedChange.reason() == MergeSkipReason.NAMESPACE_DELETED
-            && unrevertedChange.item().path().selfAndParents().stream()
+    remainingChanges.removeIf(change ->
+        change.reason() == MergeSkipReason.NAMESPACE_DELETED
+            && change.item().path().selfAndParents().stream()
                 .anyMatch(deletedNamespaces::contains));
     return new MergeResult(wantedWrites, List.copyOf(remainingChanges));
   }
@@ -90,20 +85,19 @@ public record MergeResult(
     return new MergeResult(
         wantedWrites,
         unrevertedChanges.stream()
-            .map(unrevertedChange -> {
-              WriteTimes times =
-                  writeTimes.getOrDefault(unrevertedChange.item().path(), WriteTimes.UNKNOWN);
-              return unrevertedChange.reason() == MergeSkipReason.EDITED_LATER
+            .map(change -> {
+              WriteTimes times = writeTimes.getOrDefault(change.item().path(), WriteTimes.UNKNOWN);
+              return change.reason() == MergeSkipReason.EDITED_LATER
                       && times.areOutsideWindow()
-                      && hasValue(states.after, unrevertedChange.item())
-                      && hasValue(states.now, unrevertedChange.item())
+                      && hasValue(states.after, change.item())
+                      && hasValue(states.now, change.item())
                   ? new UnrevertedChange(
-                      unrevertedChange.item(),
+                      change.item(),
                       MergeSkipReason.EDITED_OUTSIDE,
                       times.instants().stream()
                           .map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString())
                           .toList())
-                  : unrevertedChange;
+                  : change;
             })
             .toList());
   }
@@ -147,10 +141,7 @@ public record MergeResult(
     return fields.stream().map(FieldRules::planFieldName).toList();
   }
 
-  /**
-   * Returns this merge with one more unreverted change and its reason. If the details are empty, it
-   * returns this merge unchanged.
-   */
+  /** Adds an unreverted change, unless its details are empty. */
   MergeResult withUnrevertedIfAny(ItemRef item, MergeSkipReason reason, List<String> details) {
     return details.isEmpty()
         ? this
@@ -162,7 +153,6 @@ public record MergeResult(
         wantedWrites, Stream.concat(unrevertedChanges.stream(), moreChanges.stream()).toList());
   }
 
-  /** Returns whether nothing is left to write, and no unreverted change counts as a failure. */
   public boolean isDone() {
     return wantedWrites.isEmpty()
         && unrevertedChanges.stream().noneMatch(UnrevertedChange::isFailure);

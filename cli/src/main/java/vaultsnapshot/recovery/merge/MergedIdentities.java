@@ -22,18 +22,11 @@ public record MergedIdentities(
     IdentityStore identitiesAfterMerge,
     Map<String, String> recreatedIdByOriginalId,
     Map<String, String> originalIdByRemovedId) {
-  /**
-   * Returns the ID under which an entity or group from the snapshot is merged: that of its
-   * recreated copy if it has one, and otherwise its own.
-   */
   public String idAfterMerge(Identity original) {
     return recreatedIdByOriginalId.getOrDefault(original.id(), original.id());
   }
 
-  /**
-   * Returns an entity or group from the snapshot, or its recreated copy, as it will be after the
-   * merge. The result is empty if neither will exist.
-   */
+  /** Returns the merged original or its recreated copy, or empty if neither will exist. */
   public Optional<Identity> identityAfterMerge(Identity original) {
     return identitiesAfterMerge.get(idAfterMerge(original));
   }
@@ -42,10 +35,7 @@ public record MergedIdentities(
     return mergeResult.wantedWrites().stream().map(WantedWrite.EntityOrGroup.class::cast).toList();
   }
 
-  /**
-   * Returns the writes, grouped by entity or group ID. The removal of an entity or group is listed
-   * under the ID of the original that replaces it.
-   */
+  /** Groups the writes by ID. A removal is listed under the original that takes its place. */
   public Map<String, List<WantedWrite.EntityOrGroup>> writesByOriginal() {
     return writes().stream()
         .collect(

@@ -57,10 +57,7 @@ public final class MountMerge {
     return MergeResult.join(results.stream());
   }
 
-  /**
-   * Returns whether the user's selection includes a mount. Selecting an item also selects its mount
-   * if the incident deleted that mount, but not if it only moved it.
-   */
+  /** Selecting an item also selects its mount if the incident deleted that mount. */
   private boolean isSelected(MountState old) {
     ItemRef item = refOf(old);
     return selection.selects(item)
@@ -147,10 +144,7 @@ public final class MountMerge {
         new WantedWrite.WholeMount(item, old.mount(), successor, waitsForMove));
   }
 
-  /**
-   * Returns whether a deleted mount may take its path back from the mount that is there now. It may
-   * if that mount is new and empty, or if the incident enabled it.
-   */
+  /** A mount must give up the path if it is new and empty, or if the incident enabled it. */
   private boolean mayBeDisplaced(MountState successor) {
     return successor.isNewAndEmpty()
         || states
@@ -160,10 +154,7 @@ public final class MountMerge {
             .isPresent();
   }
 
-  /**
-   * Returns whether the mount that has taken the path was written to after the incident. Moving a
-   * mount aside deletes nothing, but clients would read the old values again.
-   */
+  /** Moving a mount aside deletes nothing, but clients would read the old values again. */
   private static boolean hasLaterWork(MountState successor) {
     return !successor.isNewAndEmpty() && !successor.pathsChangedLater().isEmpty();
   }

@@ -7,7 +7,6 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /**
  * A mount in one state of the cluster: before the incident, after it, or now.
  *
- * @param storagePrefix the mount's storage prefix
  * @param isNewAndEmpty whether the mount was enabled after the snapshot from before the incident,
  *     and contains no data
  * @param pathsChangedLater the items that were written or deleted after the incident. They are only
@@ -30,9 +29,7 @@ public record MountState(
     return mount.path();
   }
 
-  /**
-   * Returns the storage prefix of the mount's namespace. A recreated namespace has a different one.
-   */
+  /** A namespace that was deleted and recreated has a different storage prefix. */
   String namespaceStoragePrefix() {
     return storagePrefix.substring(
         0, storagePrefix.length() - mount.entry().storagePrefix().length());

@@ -31,11 +31,6 @@ final class QuotaMerge {
   private final UndoSelection selection;
   private final Set<String> recoveredMountUuids;
 
-  /**
-   * Creates the merge of all rate limit quotas.
-   *
-   * @param recoveredMountUuids the UUIDs of the deleted mounts that this run recovers
-   */
   QuotaMerge(ThreeStates states, UndoSelection selection, Set<String> recoveredMountUuids) {
     this.states = states;
     this.selection = selection;
@@ -96,7 +91,6 @@ final class QuotaMerge {
   }
 
   /**
-   * Returns whether the quota with these comparable fields has a mount that won't exist afterwards.
    * Disabling a mount also deletes its quotas, as when a replacement mount must make room for the
    * original. Such a quota wasn't deleted on purpose.
    */
@@ -105,10 +99,7 @@ final class QuotaMerge {
     return mountUuid.isPresent() && !mountExistsAfterwards(mountUuid.get());
   }
 
-  /**
-   * Returns whether the user's selection includes a quota. Selecting a deleted mount, or an item in
-   * it, also selects the mount's quotas.
-   */
+  /** Selecting a deleted mount, or an item in it, also selects the mount's quotas. */
   private boolean isSelected(ItemRef item, Optional<MountState> mount) {
     boolean isSelectedThroughMount =
         mount.isPresent()
@@ -122,7 +113,6 @@ final class QuotaMerge {
     return recoveredMountUuids.contains(uuid) || states.now.mount(uuid).isPresent();
   }
 
-  /** Returns the comparable fields that the old quota has in a later state, if it exists there. */
   private Optional<JsonObject> comparableFieldsIn(ClusterState state, StoredItem old) {
     return state
         .item(old.id())
@@ -148,8 +138,6 @@ final class QuotaMerge {
    * Finds the mount that a quota applies to in a state after the incident. The stored path can be
    * outdated: after {@code a/} has moved to {@code b/}, the server limits {@code b/}, but the
    * quota's record still says {@code a/}.
-   *
-   * @param old the same quota before the incident
    */
   private Optional<MountState> inferMount(StoredItem quota, ClusterState state, StoredItem old) {
     Optional<MountState> oldMount = mountAtStoredPath(old, states.before);

@@ -6,6 +6,7 @@ import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Merges KV secrets. Secrets are matched by their engine and name. A secret's whole value is merged
@@ -31,13 +32,10 @@ final class SecretMerge {
 
   private MergeResult merge(String id, SecretState old) {
     MountState engine = states.before.mount(old.engineUuid()).orElseThrow();
+    Optional<FullPath> enginePathAfter = states.after.mount(old.engineUuid()).map(MountState::path);
     ItemRef item =
         ItemRef.of(id, engine.path().resolve(old.name()))
-            .withAlternativePath(
-                states
-                    .after
-                    .mount(old.engineUuid())
-                    .map(engineAfter -> engineAfter.path().resolve(old.name())));
+            .withAlternativePath(enginePathAfter.map(path -> path.resolve(old.name())));
     Optional<SecretState> maybeAfter = states.after.secret(id);
     Optional<SecretState> now = states.now.secret(id);
     if (!states.isSelected(selection, engine, item)) {
@@ -77,10 +75,7 @@ final class SecretMerge {
         || !SecretState.FIELD_RULES.differingFields(old.fields(), after.fields()).isEmpty();
   }
 
-  /**
-   * Returns the versions from before the old value that the incident destroyed. They are only
-   * reported, because the merge writes back nothing but the old value.
-   */
+  /** These versions are only reported, because the merge writes back nothing but the old value. */
   private static List<String> earlierVersionsDestroyed(SecretState old, SecretState after) {
     return after.destroyedVersions().stream()
         .filter(number -> Long.parseLong(number) < old.version())
@@ -88,10 +83,7 @@ final class SecretMerge {
         .toList();
   }
 
-  /**
-   * Merges a secret that the incident has deleted. If somebody has since written its old value
-   * again, only its metadata may be left to revert.
-   */
+  /** If somebody has since written the old value again, only the metadata is left to revert. */
   private static MergeResult revertDeletion(
       ItemRef item, NamespacedMount engine, SecretState old, Optional<SecretState> now) {
     if (now.isEmpty()) {
@@ -187,7 +179,6 @@ final class SecretMerge {
     return one.writtenAt().equals(other.writtenAt()) && one.valueHash().equals(other.valueHash());
   }
 
-  /** Returns whether the secret has a newest version, and that version isn't deleted. */
   private static boolean hasValue(SecretState secret) {
     return secret.valueHash().isPresent();
   }

@@ -17,7 +17,6 @@ import vaultsnapshot.recovery.snapshot.items.FieldRules;
  * A KV secret in one state of the cluster. It holds only hashes of the secret's value, because the
  * values of all secrets may not fit into memory.
  *
- * @param engineUuid the UUID of the secret's engine
  * @param name the secret's path below the engine
  * @param valueHash the hash of the newest version's value, or empty if that version is deleted or
  *     there is none
@@ -27,7 +26,6 @@ import vaultsnapshot.recovery.snapshot.items.FieldRules;
  * @param version the number of the newest version; 0 for KV v1
  * @param writtenAt when the newest version was written; empty without a version
  * @param deletionTime the newest version's deletion time, past or scheduled
- * @param destroyedVersions the numbers of the destroyed versions
  * @param versionCount how many versions the metadata lists
  */
 public record SecretState(
@@ -42,20 +40,13 @@ public record SecretState(
     List<String> destroyedVersions,
     int versionCount) {
 
-  /**
-   * The placeholder for the hash of a value that wasn't read, because there is no other value to
-   * compare it with.
-   */
+  /** The hash of every value that wasn't read, because there is no other to compare it with. */
   public static final Optional<String> UNREAD_HASH = Optional.of("unread");
 
-  /** The rules for comparing the settings and the value of a secret. */
   public static final FieldRules FIELD_RULES =
       FieldRules.forApiFormat().addDefaults(Json.of("delete_version_after", "0s"));
 
-  /**
-   * Returns the SHA-256 hash of a secret's value. It hashes the compact JSON form, so that a value
-   * from storage and the same value in an API response get the same hash.
-   */
+  /** Hashes the compact JSON, so that a stored value and one from the API get the same hash. */
   public static String hashOf(JsonElement value) {
     return Sha256.hex(value.toString().getBytes(UTF_8));
   }

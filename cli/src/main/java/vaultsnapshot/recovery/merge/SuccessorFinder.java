@@ -14,15 +14,10 @@ public final class SuccessorFinder {
   private final Map<String, StoredItem> oldItems;
   private final Map<String, StoredItem> laterItems;
 
-  /**
-   * An index of the later items that Vault stores by ID. Each is listed under its name, and under
-   * its certificate or key material.
-   */
+  /** The later items that Vault stores by ID, each under its name and its certificate or key. */
   private final Map<String, StoredItem> itemsByNameOrMaterial = new HashMap<>();
 
-  /**
-   * Creates a lookup between two states of the cluster, each given as a map from item ID to item.
-   */
+  /** Takes two states of the cluster, each as a map from item ID to item. */
   public SuccessorFinder(Map<String, StoredItem> oldItems, Map<String, StoredItem> laterItems) {
     this.oldItems = oldItems;
     this.laterItems = laterItems;
@@ -52,10 +47,7 @@ public final class SuccessorFinder {
     return namesakeOf(item).filter(this::isNew);
   }
 
-  /**
-   * Returns a different item that has this item's name in the later of the two states being
-   * compared.
-   */
+  /** Returns a different later item with the same name, among those that Vault stores by ID. */
   public Optional<StoredItem> namesakeOf(StoredItem item) {
     StoredItem namesake = itemsByNameOrMaterial.get(item.mainPart().orElseThrow().nameKey());
     if (namesake == null || namesake.id().equals(item.id())) {

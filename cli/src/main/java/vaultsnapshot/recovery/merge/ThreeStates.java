@@ -29,15 +29,11 @@ public final class ThreeStates {
         .forEach(mount -> oldMountsByPrefix.put(mount.storagePrefix(), mount));
   }
 
-  /** Returns the mount that had this storage prefix before the incident. */
   Optional<MountState> oldMountAtPrefix(String prefix) {
     return Optional.ofNullable(oldMountsByPrefix.get(prefix));
   }
 
-  /**
-   * Returns whether the incident deleted a mount, and the running cluster has that same mount
-   * again, for example from an earlier run.
-   */
+  /** Returns whether the incident deleted the mount, and it has already been recovered. */
   boolean isMountRecovered(MountState old) {
     return after.mount(old.uuid()).isEmpty() && now.mount(old.uuid()).isPresent();
   }

@@ -28,19 +28,12 @@ final class TransitVersions {
             > versionField(before, MIN_DECRYPTION_FIELD);
   }
 
-  /**
-   * Returns whether the key was rotated manually between two states. If it had an {@code
-   * auto_rotate_period}, all rotations count as automatic.
-   */
+  /** If the key had an {@code auto_rotate_period}, all its rotations count as automatic. */
   static boolean wasRotatedByHand(StoredItem before, StoredItem after) {
     return !FieldRules.isSet(before.fields().get("auto_rotate_period"))
         && versionField(before, "latest_version") != versionField(after, "latest_version");
   }
 
-  /**
-   * Returns the key with its minimum decryption and encryption versions raised to at least {@code
-   * oldestVersion}.
-   */
   static StoredItem withMinVersionsAtLeast(long oldestVersion, StoredItem key) {
     JsonObject fields = key.fields().deepCopy();
     fields.addProperty(

@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /**
  * One write that the merge has decided on. A write holds the state that it expects the item to
  * have, and isn't made if the item has changed by then. An empty expected or wanted state means
- * that the item doesn't exist.
+ * that the item doesn't exist. A {@code NamespacedMount mount} is in the running cluster.
  */
 public sealed interface WantedWrite {
   ItemRef item();
@@ -36,10 +36,8 @@ public sealed interface WantedWrite {
   /**
    * Recovers a deleted mount with its storage records.
    *
-   * @param successor the mount that has since been enabled at the same path and must make room, if
-   *     any
+   * @param successor the mount that has since been enabled at the same path and must make room
    * @param waitsForMove whether the original path is free only after another mount has moved back
-   *     to its own old path
    */
   record WholeMount(
       ItemRef item, NamespacedMount original, Optional<MountState> successor, boolean waitsForMove)
@@ -49,11 +47,7 @@ public sealed interface WantedWrite {
   record Move(ItemRef item, NamespacedMount current, NamespacedMount original)
       implements WantedWrite {}
 
-  /**
-   * Reverts a mount's tune settings, a KV v2 engine's configuration, or the autopilot settings.
-   *
-   * @param mount the mount in the running cluster, which is {@code sys/} for autopilot
-   */
+  /** Reverts tune settings, a KV v2 engine's configuration, or autopilot's (in {@code sys/}). */
   record Settings(
       ItemRef item, RecordType type, NamespacedMount mount, JsonObject current, JsonObject wanted)
       implements WantedWrite {
@@ -64,12 +58,7 @@ public sealed interface WantedWrite {
     }
   }
 
-  /**
-   * Reverts or recreates a rate limit quota.
-   *
-   * @param limitedMount the mount that the quota applied to before the incident, or empty if it
-   *     wasn't limited to a mount
-   */
+  /** Reverts or recreates a rate limit quota, for the mount that it applied to before, if any. */
   record Quota(
       ItemRef item,
       Optional<StoredItem> current,
@@ -80,7 +69,6 @@ public sealed interface WantedWrite {
   /**
    * Reverts or recreates a role, user, key, policy or the like.
    *
-   * @param mount the item's mount in the running cluster
    * @param current what the running cluster has now: the item itself, or a newer item that it
    *     replaces
    * @param wanted the item to write, or empty if settings are reset to their defaults
@@ -102,7 +90,6 @@ public sealed interface WantedWrite {
   /**
    * Reverts or recreates a KV secret.
    *
-   * @param mount the secret's engine in the running cluster
    * @param revertsValue whether the write restores the secret's value from before the incident, and
    *     not only its metadata settings
    */
@@ -146,10 +133,6 @@ public sealed interface WantedWrite {
       return current.map(now -> mount.path().resolve(now.path())).orElse(item.path());
     }
 
-    /**
-     * Converts this write to a change of the identity store, labeled with the path that the user
-     * sees.
-     */
     public IdentityChange asChange(String shownPath) {
       return new IdentityChange(shownPath, mount.storagePrefix(), item.id(), current, wanted);
     }
@@ -160,7 +143,6 @@ public sealed interface WantedWrite {
    * deletion. Reverting the item's own data doesn't fix such effects.
    */
   sealed interface FollowUp extends WantedWrite {
-    /** Returns the item's mount in the running cluster. */
     NamespacedMount mount();
   }
 
@@ -179,12 +161,7 @@ public sealed interface WantedWrite {
   /** Rotates a recovered static role, so that the external system accepts its password. */
   record RotatePassword(ItemRef item, NamespacedMount mount, String roleName) implements Repair {}
 
-  /**
-   * Cancels the deletion of KV versions that the incident's {@code delete_version_after} has
-   * scheduled.
-   *
-   * @param deletionTimes the scheduled deletion times, by version number
-   */
+  /** Cancels the deletions that the incident's {@code delete_version_after} has scheduled. */
   record CancelDeletions(
       ItemRef item, NamespacedMount mount, String secretName, Map<Long, Instant> deletionTimes)
       implements FollowUp {}

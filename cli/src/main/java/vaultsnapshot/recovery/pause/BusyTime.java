@@ -6,15 +6,9 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * A period in which the server may write without a client request, as for a lease expiry or a
- * rotation.
- */
+/** A period in which the server may write by itself, as for a lease expiry or a rotation. */
 record BusyTime(Instant from, Instant to) {
-  /**
-   * Returns the start of the first gap between the busy periods that is at least {@code length}
-   * long, or empty if no such gap starts between {@code earliestStart} and {@code latestStart}.
-   */
+  /** Finds the first gap that is at least {@code length} long, and starts between the limits. */
   static Optional<Instant> startOfFirstGap(
       Stream<BusyTime> busyTimes, Duration length, Instant earliestStart, Instant latestStart) {
     Instant start = earliestStart;

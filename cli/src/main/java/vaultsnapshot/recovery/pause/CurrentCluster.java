@@ -32,16 +32,12 @@ public record CurrentCluster(
     return mounts.snapshot();
   }
 
-  /**
-   * Returns a task that finds the active node on its first use, and yields an API client for that
-   * node. The lookup is deferred because the writes can begin long after planning.
-   */
+  /** Finds the active node on first use, because the writes can begin long after planning. */
   public Task<DataApi> lazyActiveNodeApi() {
-    return Task.memoize(() ->
-        DataApi.of(
-            session.withNode(
-                session.withTimeout(Duration.ofMinutes(1)).vault().findActiveNodeOrDiagnose()),
-            ""));
+    return Task.memoize(() -> {
+      VaultSession lookup = session.withTimeout(Duration.ofMinutes(1));
+      return DataApi.of(session.withNode(lookup.vault().findActiveNodeOrDiagnose()), "");
+    });
   }
 
   /**

@@ -69,15 +69,10 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
     raftIndex = archive.raftIndex();
     Duration downloadTime = Duration.between(start, connection.clock().instant());
     OpenSnapshot decryptedSnapshot = connection.decrypt(() -> archive.startPass(_ -> {}, () -> {}));
+    SnapshotMounts mounts = mountsWithDamageHidden(decryptedSnapshot);
     cluster =
         Optional.of(
-            new CurrentCluster(
-                session,
-                target,
-                limits,
-                mountsWithDamageHidden(decryptedSnapshot),
-                downloadTime,
-                archive.sizeBytes()));
+            new CurrentCluster(session, target, limits, mounts, downloadTime, archive.sizeBytes()));
     return cluster.get();
   }
 
@@ -106,7 +101,6 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
     return cluster.isPresent();
   }
 
-  /** Discards the cluster's snapshot, so that the next plan takes a new one. */
   public void discardSnapshot() throws IOException {
     close();
     cluster = Optional.empty();

@@ -30,10 +30,7 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  */
 public record ExpectedItem(String reportedPath, String apiPath, boolean wasMissing) {
 
-  /**
-   * Returns the items of a pause that an API read can verify. For a mount that is recovered as a
-   * whole, it returns one sample item of each record type.
-   */
+  /** Returns the items that an API read can verify, with only samples of each whole mount. */
   static List<ExpectedItem> allOf(
       PauseContent content, OpenSnapshot older, SnapshotMounts currentMounts) throws IOException {
     List<ExpectedItem> expectedItems = new ArrayList<>();

@@ -32,10 +32,7 @@ public final class ItemReadBack {
 
   private final List<ExpectedItem> items;
 
-  /**
-   * The hashes of the API's responses before the pause, by API path, for items that the API
-   * returned although their storage records were missing.
-   */
+  /** The hashes of what the API returned for items without storage records, by API path. */
   private final Map<String, String> responseHashesBeforePause = new ConcurrentHashMap<>();
 
   /**
@@ -69,10 +66,7 @@ public final class ItemReadBack {
     return readBack;
   }
 
-  /**
-   * Reads all items through the API, and reports those that weren't recovered. Call this method
-   * after the restore.
-   */
+  /** Reads all items through the API, and reports those that weren't recovered. */
   Result verifyAfterRestore(VaultSession session) throws IOException, InterruptedException {
     Map<ExpectedItem, String> problems = new ConcurrentHashMap<>();
     Set<String> unreadPaths = new ConcurrentSkipListSet<>();
@@ -109,10 +103,7 @@ public final class ItemReadBack {
                 .formatted(path, STORAGE_LAYOUT_ADVICE));
   }
 
-  /**
-   * Returns a hash of the response's data, or empty unless its status is 200. Only a hash is kept,
-   * because a response can contain secrets.
-   */
+  /** Only a hash is kept, because a response can contain secrets. */
   private static Optional<String> hashOfData(VaultResponse response) {
     if (response.status() != 200) {
       return Optional.empty();
@@ -123,10 +114,7 @@ public final class ItemReadBack {
         .map(data -> Sha256.hex(data.toString().getBytes(UTF_8)));
   }
 
-  /**
-   * Reads the items in parallel, and passes each response to the callback. It stops at the first
-   * request that gets no response, because each further request could wait just as long.
-   */
+  /** Stops at the first request without a response, because each other could wait just as long. */
   private static void readAll(
       VaultSession session,
       List<ExpectedItem> items,

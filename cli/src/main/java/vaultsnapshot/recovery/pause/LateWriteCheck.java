@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import vaultsnapshot.core.vault.VaultSession;
+import vaultsnapshot.core.vault.discovery.ActiveNode;
 import vaultsnapshot.recovery.cluster.InFlightRequests;
 import vaultsnapshot.recovery.cluster.NetworkSpeed;
 import vaultsnapshot.recovery.cluster.PollingClock;
@@ -39,17 +40,10 @@ final class LateWriteCheck implements AutoCloseable {
   private final InFlightRequests inFlightRequests;
   private final WriteCounters counters;
 
-  /**
-   * Whether the check can use the counters of {@code sys/metrics}. Volatile, because the HTTP
-   * client runs the check on its own thread.
-   */
+  /** This is volatile, because the HTTP client runs the check on its own thread. */
   private volatile boolean isCounting;
 
-  /**
-   * What the check needs to know about the snapshot that the pause has taken.
-   *
-   * @param raftIndex the Raft index of the last write that the snapshot certainly contains
-   */
+  /** Describes the pause's snapshot, which certainly has all writes up to {@code raftIndex}. */
   record Baseline(long raftIndex, List<Rotation> rotations) {}
 
   LateWriteCheck(
@@ -69,10 +63,7 @@ final class LateWriteCheck implements AutoCloseable {
     this.counters = new WriteCounters(session, serverClock);
   }
 
-  /**
-   * Waits until a new {@code sys/metrics} interval begins, and counts requests from then on. Take
-   * the snapshot right afterwards.
-   */
+  /** Waits for a new {@code sys/metrics} interval. Take the snapshot right afterwards. */
   void startCounting() throws InterruptedException {
     try {
       counters.start();
@@ -99,7 +90,7 @@ final class LateWriteCheck implements AutoCloseable {
         if (SessionPinning.isPinned(session)) {
           // Confirm that the node is still active. If it has become a standby, its counters and
           // in-flight requests prove nothing.
-          session.withTimeout(RESPONSE_TIMEOUT).vault().requireStillActive(session.node());
+          requireStillActive();
         }
         PauseActivity activity =
             PauseActivity.ofCounters(
@@ -107,12 +98,12 @@ final class LateWriteCheck implements AutoCloseable {
                 mounts,
                 pendingRotationPaths(baseline),
                 runningRequests);
-        if (!activity.isQuiet() || now().isBefore(intervalEnd.plus(unobservedTimeLimit))) {
+        Instant validUntil = intervalEnd.plus(unobservedTimeLimit);
+        if (!activity.isQuiet() || now().isBefore(validUntil)) {
           // The end of the metrics interval dictated when this check ran. So the wait that avoids
           // Vault's autopilot deadlock can only come afterwards, and only for as long as the check
           // stays valid.
-          autopilotGuard.awaitSafeMomentIfWithin(
-              Duration.between(now(), intervalEnd.plus(unobservedTimeLimit)));
+          autopilotGuard.awaitSafeMomentIfWithin(Duration.between(now(), validUntil));
           return activity;
         }
       }
@@ -132,16 +123,15 @@ final class LateWriteCheck implements AutoCloseable {
     // during the wait would be lost.
     autopilotGuard.awaitSafeMoment();
     List<String> runningRequests = inFlightRequests.listStillInFlight();
-    long index =
-        session
-            .withTimeout(RESPONSE_TIMEOUT)
-            .vault()
-            .requireStillActive(session.node())
-            .raftAppliedIndex();
+    long index = requireStillActive().raftAppliedIndex();
     // Subtract this command's own write: the cubbyhole marker by which Restore detects that the
     // snapshot was applied.
     return PauseActivity.ofIndex(
         index - baseline.raftIndex() - 1, pendingRotationPaths(baseline), runningRequests);
+  }
+
+  private ActiveNode requireStillActive() throws IOException, InterruptedException {
+    return session.withTimeout(RESPONSE_TIMEOUT).vault().requireStillActive(session.node());
   }
 
   private List<String> pendingRotationPaths(Baseline baseline) {

@@ -17,16 +17,10 @@ import vaultsnapshot.recovery.snapshot.leases.Leases;
 
 /** When the tokens and leases of a fresh snapshot expire, unless clients renew them. */
 public final class LeaseExpiries {
-  /**
-   * The period after the snapshot in which expiry times are tracked. This limit bounds memory use,
-   * as does rounding the times to whole seconds.
-   */
+  /** Later expiries aren't tracked, and times are rounded to seconds, to bound memory use. */
   private static final Duration HORIZON = Duration.ofHours(2);
 
-  /**
-   * How long after a lease's expiry time the server may still write because of it. This covers the
-   * rounding of that time to whole seconds, and the revocation itself.
-   */
+  /** How long after an expiry the server may write, given rounding and the revocation itself. */
   private static final Duration REVOCATION_TIME = Duration.ofSeconds(2);
 
   private final Instant takenAt;
@@ -76,11 +70,10 @@ public final class LeaseExpiries {
    */
   public Map<String, Long> countRenewableWithin(Duration pauseLength) {
     Map<String, Long> countsByRole = new TreeMap<>();
-    renewableCountsBySecond
-        .headMap(takenAt.plus(pauseLength))
-        .values()
-        .forEach(roleCounts ->
-            roleCounts.forEach((role, count) -> countsByRole.merge(role, count, Long::sum)));
+    Instant end = takenAt.plus(pauseLength);
+    for (Map<String, Long> counts : renewableCountsBySecond.headMap(end).values()) {
+      counts.forEach((role, count) -> countsByRole.merge(role, count, Long::sum));
+    }
     return countsByRole;
   }
 

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
@@ -33,24 +34,20 @@ public record LibraryAccounts(PauseContent pauseContent, SnapshotMounts clusterM
   List<RecordChange> missingCheckOuts() throws IOException {
     Map<String, RecordChange> checkOutsByKey = new HashMap<>();
     for (PauseItem library : libraries()) {
+      String uuid = library.mount().uuid();
       for (String account : accountsAfterPause(library)) {
         String key =
             clusterMounts.storagePrefixOf(library.mount())
                 + StalePasswords.CHECK_OUT_PREFIX
                 + account;
+        Optional<byte[]> after = Optional.of(StalePasswords.blockingCheckOut());
         checkOutsByKey.put(
             key,
-            new RecordChange(
-                library.path(),
-                library.mount().uuid(),
-                key,
-                Optional.empty(),
-                Optional.of(StalePasswords.blockingCheckOut())));
+            new RecordChange(library.path(), uuid, key, /* before= */ Optional.empty(), after));
       }
     }
-    checkOutsByKey
-        .keySet()
-        .removeAll(clusterMounts.snapshot().readRecords(checkOutsByKey.keySet()).keySet());
+    Set<String> existing = clusterMounts.snapshot().readRecords(checkOutsByKey.keySet()).keySet();
+    checkOutsByKey.keySet().removeAll(existing);
     return List.copyOf(checkOutsByKey.values());
   }
 

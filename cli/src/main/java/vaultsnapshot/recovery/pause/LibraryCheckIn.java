@@ -15,10 +15,7 @@ import vaultsnapshot.vault.DataApi;
 public final class LibraryCheckIn {
   private LibraryCheckIn() {}
 
-  /**
-   * Returns the accounts that are checked out without a borrower. Only a recovery leaves accounts
-   * in that state.
-   */
+  /** Only a recovery leaves accounts checked out without a borrower. */
   private static List<String> readAccountsAwaitingCheckIn(
       DataApi api, String engine, String library) throws VaultException, InterruptedException {
     JsonObject status = api.read(engine + "library/" + library + "/status").orElse(Json.of());
@@ -28,10 +25,7 @@ public final class LibraryCheckIn {
         .toList();
   }
 
-  /**
-   * Checks in the accounts that a recovery has left checked out in one library. If that fails, it
-   * returns an error message with the command to run manually.
-   */
+  /** Returns an error message with the command to run manually, if the check-in fails. */
   public static Optional<String> run(DataApi api, String engine, String library)
       throws InterruptedException {
     String path = engine + "library/manage/" + library + "/check-in";

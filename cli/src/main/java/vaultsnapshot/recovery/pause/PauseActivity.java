@@ -18,8 +18,7 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  *
  * @param unknownWriteCount the number of writes that only the Raft index shows. They may be
  *     harmless lease expiries
- * @param writeDescriptions descriptions of the operations that may have written data, each with its
- *     path
+ * @param writeDescriptions the operations that may have written data, each with its path
  * @param inFlightRequests the client requests that were still running
  * @param enginesWithExpiries the paths of the engines in which leases have expired. That is
  *     harmless, because Vault revokes those leases again after the restore
@@ -34,7 +33,6 @@ public record PauseActivity(
   private static final Pattern ROUTE_METRIC_PATTERN = Pattern.compile("(?s)route[.]([^.]+)[.](.+)");
   private static final Set<String> WRITE_OPERATIONS = Set.of("create", "update", "patch", "delete");
 
-  /** The types of engines that never issue a lease. */
   private static final Set<String> TYPES_WITHOUT_LEASES =
       Set.of("system", "cubbyhole", "identity", "kv", "generic", "transit", "totp");
 
@@ -87,32 +85,20 @@ public record PauseActivity(
         writes, "auth/token/", counts.getOrDefault("expire.lazy-revoke", 0L), "revocation");
     List<NamespacedMount> databases =
         mounts.stream().filter(each -> each.entry().type().equals("database")).toList();
-    addIfCounted(
-        writes,
-        joinPaths(databases),
-        counts.getOrDefault("database.UpdateUser", 0L),
-        "changed user");
+    long changedUsers = counts.getOrDefault("database.UpdateUser", 0L);
+    addIfCounted(writes, joinPaths(databases), changedUsers, "changed user");
     writes.addAll(describeRotations(rotationPaths));
     return new PauseActivity(0, writes, inFlightRequests, List.copyOf(revokingPaths));
   }
 
-  /**
-   * Derives the activity from the number of writes that the Raft index shows. Unlike the counters
-   * of {@code sys/metrics}, the index can't tell a client's write from a lease expiry.
-   */
+  /** Unlike the counters, the Raft index can't tell a client's write from a lease expiry. */
   static PauseActivity ofIndex(
       long writes, List<String> rotationPaths, List<String> inFlightRequests) {
-    return new PauseActivity(
-        writes,
-        writes == 0 ? List.of() : describeRotations(rotationPaths),
-        inFlightRequests,
-        List.of());
+    List<String> rotations = writes == 0 ? List.of() : describeRotations(rotationPaths);
+    return new PauseActivity(writes, rotations, inFlightRequests, List.of());
   }
 
-  /**
-   * Returns whether the mount path in a metric's name matches this mount. Metric names have dashes
-   * instead of slashes, so several mounts can match the same name.
-   */
+  /** Metric names have dashes instead of slashes, so several mounts can match the same name. */
   private static boolean matchesMetricName(NamespacedMount mount, String metric) {
     return mount.pathText().replace('/', '-').replace(' ', '_').equals(metric);
   }

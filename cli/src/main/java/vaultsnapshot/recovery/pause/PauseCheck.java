@@ -29,7 +29,6 @@ import vaultsnapshot.vault.DataApi;
  *     each recovered mount and item. The list is empty for a mount or item that works
  * @param unreadablePaths the paths of the items that couldn't be read back through the API, which
  *     doesn't count as a failure
- * @param standbyProblems the standby nodes that need the user's attention
  */
 public record PauseCheck(
     Map<String, List<String>> problems,

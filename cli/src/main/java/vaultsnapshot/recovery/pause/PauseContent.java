@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.access.SecretId;
@@ -59,11 +60,15 @@ public record PauseContent(
 
   /** Returns the paths of the secrets engines and auth methods that the pause writes to. */
   public List<String> mountPaths() {
-    return Stream.concat(mounts.stream(), items.stream().map(PauseItem::mount))
+    return allMounts()
         .filter(mount -> mount.entry().isUserMounted())
         .map(NamespacedMount::pathText)
         .distinct()
         .toList();
+  }
+
+  private Stream<NamespacedMount> allMounts() {
+    return Stream.concat(mounts.stream(), items.stream().map(PauseItem::mount));
   }
 
   /** Returns the root namespace's ACL policies that the pause writes, with their new texts. */
@@ -71,11 +76,9 @@ public record PauseContent(
     Map<PolicyName, PolicyText> policies = new HashMap<>();
     for (PauseItem item : items) {
       if (item.isPolicy() && item.mount().namespace().isEmpty()) {
-        policies.put(
-            new PolicyName(item.relativeKey().substring(item.relativeKey().indexOf('/') + 1)),
-            PolicyText.of(
-                StoredJson.parse(
-                    item.path(), item.recordChanges().getFirst().after().orElseThrow())));
+        String name = item.relativeKey().substring(item.relativeKey().indexOf('/') + 1);
+        byte[] stored = item.recordChanges().getFirst().after().orElseThrow();
+        policies.put(new PolicyName(name), PolicyText.of(StoredJson.parse(item.path(), stored)));
       }
     }
     return policies;
@@ -85,7 +88,6 @@ public record PauseContent(
     return mounts.isEmpty() && items.isEmpty();
   }
 
-  /** Returns the changes to merge into the fresh snapshot. */
   SnapshotMerge.Changes changes(SnapshotMounts clusterMounts) throws IOException {
     List<RecordChange> allChanges = new ArrayList<>(recordChanges());
     allChanges.addAll(new LibraryAccounts(this, clusterMounts).missingCheckOuts());
@@ -118,16 +120,13 @@ public record PauseContent(
             .map(RecordChange::key)
             .collect(Collectors.toSet());
     Set<String> wholeMountPrefixes = appRolePrefixes(older, mounts.stream());
-    return SecretId.readAll(
-        older.snapshot(),
-        List.copyOf(
-            appRolePrefixes(
-                older, Stream.concat(mounts.stream(), items.stream().map(PauseItem::mount)))),
+    Predicate<String> isInWholeMount =
         key ->
-            writtenKeys.contains(key)
-                || (wholeMountPrefixes.stream().anyMatch(key::startsWith)
-                    && !omittedStorageKeys.contains(key)),
-        Instant.now());
+            wholeMountPrefixes.stream().anyMatch(key::startsWith)
+                && !omittedStorageKeys.contains(key);
+    List<String> prefixes = List.copyOf(appRolePrefixes(older, allMounts()));
+    return SecretId.readAll(
+        older.snapshot(), prefixes, isInWholeMount.or(writtenKeys::contains), Instant.now());
   }
 
   private static Set<String> appRolePrefixes(SnapshotMounts older, Stream<NamespacedMount> mounts) {

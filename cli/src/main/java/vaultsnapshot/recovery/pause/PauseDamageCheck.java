@@ -16,10 +16,7 @@ import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 public final class PauseDamageCheck {
   private PauseDamageCheck() {}
 
-  /**
-   * Fails if the running cluster has damaged records that could leave it sealed. A pause restores
-   * the cluster's own data, so the active node would load those records again.
-   */
+  /** A pause restores the cluster's own data, so the active node would load any damage again. */
   static void requireClusterCanUnseal(CurrentCluster cluster) throws ExplainedException {
     List<DamagedRecord> dangerousRecords =
         KnownDamage.hiddenIn(cluster.snapshot()).recordsThatMayBlockUnseal();

@@ -39,10 +39,7 @@ public record PauseItem(
     List<RecordChange> recordChanges,
     List<IdentityChange> identityChanges) {
 
-  /**
-   * Creates an item from the comparison of its storage records in the snapshot and in the cluster.
-   * A static role that gets its old password is marked as needing a rotation.
-   */
+  /** A static role that gets its old password is marked as needing a rotation. */
   public static PauseItem of(
       String path, NamespacedMount mount, StoredItem item, RecordComparison comparison) {
     List<RecordChange> changes = comparison.recordChanges(path, mount.uuid());
@@ -96,10 +93,6 @@ public record PauseItem(
         : !isPolicy();
   }
 
-  /**
-   * Returns whether the item may need a further request after the restore, because it is a user or
-   * role that may be locked out, or a static role with an outdated password.
-   */
   public boolean needsUnlockOrRotation() {
     return lockoutName.isPresent() || needsRotation();
   }

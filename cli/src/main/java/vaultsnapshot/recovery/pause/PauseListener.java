@@ -10,28 +10,17 @@ import vaultsnapshot.recovery.restore.send.RestoreStage;
 public interface PauseListener {
   void onStage(RestoreStage stage);
 
-  /**
-   * Called if the timing of autopilot's periodic check couldn't be observed, so the restore can't
-   * be timed to avoid Vault's deadlock.
-   */
+  /** Called if autopilot's timing is unknown, so the restore can't avoid Vault's deadlock. */
   void onDeadlockGuardUnavailable();
 
-  /** Called when the command waits for these in-flight client requests to finish. */
   void onWaitingForRequests(List<String> requests);
 
-  /**
-   * Called when the pause is postponed by this long, to let upcoming lease expiries and password
-   * rotations finish first.
-   */
+  /** Called when the pause is postponed, to let lease expiries and rotations finish first. */
   void onPostponed(Duration duration);
 
-  /** Called when a restore attempt was aborted because of this cluster activity. */
   void onAttemptAborted(PauseActivity activity);
 
-  /**
-   * Reports how long the clients have been paused so far. It is called repeatedly during each wait,
-   * possibly by several threads at once.
-   */
+  /** Called repeatedly during each wait, possibly by several threads at once. */
   void onPausedFor(Duration duration);
 
   /**

@@ -29,9 +29,6 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  *
  * @param mounts the mounts that are recovered as a whole
  * @param items the items that are recovered individually
- * @param expectedItems the items that the API must return afterwards
- * @param canListInFlightRequests whether the active node lets this command list its in-flight
- *     requests
  * @param auditDevices the audit devices that the active node must reopen after the restore
  * @param unavailableStandbys the standbys that are unreachable or sealed
  */
@@ -101,10 +98,7 @@ public record PausePlan(
     return clusterVersion.isOlderThan(snapshotVersion) ? clusterVersion : snapshotVersion;
   }
 
-  /**
-   * Returns a copy of this plan whose last attempt restores the snapshot even if that loses
-   * clients' writes.
-   */
+  /** Lets the last attempt restore the snapshot even if that loses clients' writes. */
   public PausePlan withLostWritesAllowed() {
     return new PausePlan(
         cluster,
@@ -124,18 +118,12 @@ public record PausePlan(
     return cluster.target();
   }
 
-  /**
-   * Returns whether the cluster has OpenBao standbys. They serve reads themselves, and a restore
-   * doesn't clear their caches.
-   */
+  /** OpenBao standbys serve reads themselves, and a restore doesn't clear their caches. */
   public boolean standbysServeReads() {
     return target().isOpenBao() && !target().standbyAddresses().isEmpty();
   }
 
-  /**
-   * Returns the paths of the items that OpenBao standbys serve from a stale cache until they are
-   * restarted.
-   */
+  /** Returns the items that OpenBao standbys serve from a stale cache until they restart. */
   public List<String> pathsCachedByStandbys() {
     return standbysServeReads()
         ? items.stream().filter(PauseItem::isCachedByStandbys).map(PauseItem::path).toList()

@@ -26,7 +26,6 @@ public record PauseResult(
     return !activity.isQuiet();
   }
 
-  /** Throws the failure, if there is one. */
   public void requireSuccess() throws IOException, InterruptedException {
     if (failure.isPresent()) {
       Task.await(CompletableFuture.failedFuture(failure.get()));

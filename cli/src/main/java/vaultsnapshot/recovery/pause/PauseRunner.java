@@ -35,40 +35,26 @@ public final class PauseRunner implements PauseWriter {
 
   /** Receives the progress events of a pause, in the order in which these methods are declared. */
   public interface Listener {
-    /** Returns the listener for the restore itself. */
     PauseListener restoreListener();
 
     /** The restore is over, whether or not it has succeeded. */
     void onRestoreEnded(PauseResult result);
 
-    /**
-     * Called after the backup from just before the restore was deleted, because the cluster is
-     * unchanged.
-     */
+    /** Called after the backup was deleted, because the cluster is unchanged. */
     void onBackupDeleted() throws IOException;
 
-    /**
-     * Called when the backup from just before the restore is kept, because the cluster may have
-     * changed.
-     */
+    /** Called when the backup is kept, because the cluster may have changed. */
     void onBackupKept(Path backup, PauseResult result);
 
     void onChecking();
 
     void onChecked(PauseCheck check, PauseResult result);
 
-    /**
-     * Called just before the runner throws an exception, if the cluster may already have changed.
-     */
+    /** Called just before the runner throws, if the cluster may already have changed. */
     void onStoppedEarly();
   }
 
-  /**
-   * Creates a runner for one pause.
-   *
-   * @param backupFileCreator creates the file for the backup of the cluster that is taken just
-   *     before the restore
-   */
+  /** The backup file receives the cluster's snapshot from just before the restore. */
   public PauseRunner(
       ClusterConnection connection,
       PausePlan plan,

@@ -68,10 +68,7 @@ public record PauseSchedule(
   /** The time that a user is assumed to need to review the plan. */
   private static final Duration PLAN_REVIEW_TIME = Duration.ofMinutes(1);
 
-  /**
-   * The longest that the command postpones a pause to find a time without expiries and rotations.
-   * The length of the quiet period that the pause needs is added to this limit.
-   */
+  /** The limit on waiting for a gap in expiries and rotations, besides the gap's own length. */
   private static final Duration MAX_POSTPONEMENT = Duration.ofMinutes(2);
 
   static PauseSchedule of(
@@ -103,15 +100,11 @@ public record PauseSchedule(
         plannedAt, downloadTime, network, quotaCount, expiries, rotations, countersProblem, true);
   }
 
-  /** Returns whether a token or lease may expire during the pause. */
   public boolean expectsExpiries() {
     return expiries.hasAnyBetween(plannedAt, plannedAt.plus(PLAN_REVIEW_TIME).plus(quietTime()));
   }
 
-  /**
-   * Returns the paths of the static roles whose next rotation time can't be read from the snapshot.
-   * The metrics counters might not show their rotations either.
-   */
+  /** The counters might not show the rotations of these static roles either. */
   public List<String> pathsWithUnknownRotation() {
     return rotations.stream()
         .filter(each -> each.scheduledAt().isEmpty())
@@ -119,18 +112,12 @@ public record PauseSchedule(
         .toList();
   }
 
-  /**
-   * Returns whether the counters of {@code sys/metrics} can be used to tell lease expiries from
-   * other writes.
-   */
+  /** Returns whether the counters of {@code sys/metrics} can tell expiries from other writes. */
   public boolean canUseCounters() {
     return countersProblem.isEmpty() && pathsWithUnknownRotation().isEmpty();
   }
 
-  /**
-   * Returns whether every attempt would be aborted, because leases expire too often to leave a gap,
-   * and the metrics counters can't be used to tell expiries from other writes.
-   */
+  /** Returns whether leases expire too often to leave a gap, and the counters can't help. */
   public boolean wouldAbortEveryAttempt() {
     return expectsExpiries()
         && !canUseCounters()
@@ -205,10 +192,7 @@ public record PauseSchedule(
                 REQUESTS_TO_BEGIN + REQUESTS_TO_BEGIN_PER_QUOTA * quotaCount));
   }
 
-  /**
-   * Estimates the downtime if all attempts are needed. Each retry that uses the metrics counters
-   * waits for two metrics intervals to end.
-   */
+  /** Estimates the downtime of all attempts. A retry with counters waits for two intervals. */
   public Duration longestDowntime() {
     Duration length = expectedDowntime();
     for (int attempt = 2; attempt <= maxAttempts(); attempt++) {
@@ -220,10 +204,7 @@ public record PauseSchedule(
     return length;
   }
 
-  /**
-   * Estimates how long one attempt needs to download a snapshot, rewrite it and upload it, based on
-   * the download during planning.
-   */
+  /** Estimates how long one attempt needs to download a snapshot, rewrite it and upload it. */
   private Duration transferTime() {
     return downloadTime
         .multipliedBy(DOWNLOADS_PER_PAUSE)
@@ -231,18 +212,12 @@ public record PauseSchedule(
         .plus(network.timeForRoundTrips(REQUESTS_PER_STAGE + quotaCount));
   }
 
-  /**
-   * Estimates the time from the start of the pause until the restore. A write in that time would be
-   * lost.
-   */
+  /** Estimates the time from the start of the pause to the restore, in which a write is lost. */
   private Duration quietTime() {
     return transferTime().plusSeconds(2);
   }
 
-  /**
-   * Returns the length of the period that must be free of password rotations. Using the metrics
-   * counters adds up to two metrics intervals.
-   */
+  /** Using the counters lengthens the period without rotations by up to two metrics intervals. */
   private Duration rotationFreeTime() {
     return expectsExpiries() && canUseCounters()
         ? quietTime().plus(MetricsInterval.LENGTH.multipliedBy(2))

@@ -55,16 +55,10 @@ import vaultsnapshot.vault.SnapshotApi;
  * {@link LateWriteCheck}.
  */
 public final class PausedRestore {
-  /**
-   * The longest that a node is expected to take to begin a restore, and stop serving clients, after
-   * it has received the whole snapshot.
-   */
+  /** How long a node may take to begin a restore after it has received the whole snapshot. */
   private static final Duration MAX_RESTORE_START_DELAY = Duration.ofSeconds(5);
 
-  /**
-   * The number of connections to open to the active node in advance. The upload, the check for late
-   * writes and the polling of {@code sys/metrics} run at the same time.
-   */
+  /** The upload, the check for late writes and the polling of metrics run at the same time. */
   private static final int PREOPENED_CONNECTIONS = 3;
 
   /** Extra disk space for the data written since planning, and for the recovered data. */
@@ -116,10 +110,7 @@ public final class PausedRestore {
     this.localClock = polling;
   }
 
-  /**
-   * Pauses the clients, and restores a fresh snapshot with the recovered data merged in. The pause
-   * is always ended, unless no node can be reached.
-   */
+  /** Runs the pause once. The pause is always ended, unless no node can be reached. */
   public PauseResult run(Options options) {
     PollingClock serverClock;
     String tokenName;
@@ -141,14 +132,10 @@ public final class PausedRestore {
       return new PauseResult(
           effect, Optional.of(failure), PauseState.NONE, Duration.ZERO, PauseActivity.NONE);
     }
-    Instant pausedAt = localClock.clock().instant();
-    ClientPause pause =
-        ClientPause.of(
-            plan.cluster().rateLimits(),
-            "%s (token '%s')".formatted(options.user(), tokenName),
-            pausedAt);
-    Runnable reportProgress =
-        () -> listener.onPausedFor(Duration.between(pausedAt, localClock.clock().instant()));
+    Instant pausedAt = localNow();
+    String owner = "%s (token '%s')".formatted(options.user(), tokenName);
+    ClientPause pause = ClientPause.of(plan.cluster().rateLimits(), owner, pausedAt);
+    Runnable reportProgress = () -> listener.onPausedFor(Duration.between(pausedAt, localNow()));
     PollingClock polling =
         new PollingClock(
             serverClock.clock(),
@@ -164,41 +151,28 @@ public final class PausedRestore {
       pause.begin(DataApi.of(pinnedSession, "").withTimeout(RESPONSE_TIMEOUT));
       // From here on, don't wait and retry when a request is rate limited. The quota that refuses
       // it is the pause's own, so waiting wouldn't help.
-      restoreWithRetries(
-          pinnedSession.withRateLimitWait(RateLimitWait.none()),
-          pause,
-          guard,
-          options,
-          polling,
-          reportProgress);
+      VaultSession session = pinnedSession.withRateLimitWait(RateLimitWait.none());
+      restoreWithRetries(session, pause, guard, options, polling, reportProgress);
     } catch (ClosedByInterruptException | InterruptedIOException interrupted) {
       failure = Optional.of(new InterruptedException());
     } catch (IOException | InterruptedException | RuntimeException restoreFailure) {
       failure = Optional.of(restoreFailure);
     }
     PauseState pauseState = endPause(pause, failure, polling);
-    Duration length = Duration.between(pausedAt, localClock.clock().instant());
+    Duration length = Duration.between(pausedAt, localNow());
     return new PauseResult(effect, failure, pauseState, length, activity);
   }
 
-  /**
-   * Fails unless there is enough disk space for three snapshots: the backup file, and temporary
-   * files for the fresh and the merged snapshot.
-   */
+  /** Three snapshots need space: the backup, and the temporary fresh and merged ones. */
   private void requireSpace(Options options) throws IOException {
     long size = plan.cluster().sizeBytes();
     Path directory = options.backup().toAbsolutePath().resolveSibling("");
+    Path temporary = options.temporaryDirectory();
     boolean isSameDisk =
-        Files.getAttribute(directory, "unix:dev")
-            .equals(Files.getAttribute(options.temporaryDirectory(), "unix:dev"));
-    requireSpace(
-        directory,
-        isSameDisk ? 3 * size : size,
-        "Free up space, or run the command in another directory");
-    requireSpace(
-        options.temporaryDirectory(),
-        2 * size,
-        "Free up space, or set TMPDIR to another directory");
+        Files.getAttribute(directory, "unix:dev").equals(Files.getAttribute(temporary, "unix:dev"));
+    long bytes = isSameDisk ? 3 * size : size;
+    requireSpace(directory, bytes, "Free up space, or run the command in another directory");
+    requireSpace(temporary, 2 * size, "Free up space, or set TMPDIR to another directory");
   }
 
   private static void requireSpace(Path directory, long bytes, String remedy)
@@ -212,10 +186,7 @@ public final class PausedRestore {
     }
   }
 
-  /**
-   * Returns a session whose requests all reach the active node, with its connections already open.
-   * This runs before the pause, so that finding that node adds no downtime.
-   */
+  /** Finds the active node and opens connections before the pause, to add no downtime. */
   private VaultSession pinToActiveNode() throws IOException, InterruptedException {
     if (plan.target().standbyAddresses().isEmpty()) {
       return anyNodeSession;
@@ -228,10 +199,7 @@ public final class PausedRestore {
     return pinnedSession;
   }
 
-  /**
-   * Waits for the scheduled start of the pause, while clients can still work. Returns a time source
-   * that follows the server's clock.
-   */
+  /** Waits for the scheduled start while clients can still work. Returns the server's clock. */
   private PollingClock awaitStart(VaultSession pinnedSession)
       throws IOException, InterruptedException {
     recheckCluster(pinnedSession);
@@ -247,11 +215,8 @@ public final class PausedRestore {
       // Requests can only be counted from the start of a metrics interval. Wait until just before
       // the next one now, while clients aren't blocked yet.
       serverClock = ServerClock.measure(pinnedSession, localClock);
-      Duration leadTime = plan.schedule().leadTime();
-      localClock
-          .sleeper()
-          .sleep(
-              MetricsInterval.timeUntilNextInterval(serverClock.clock().instant().plus(leadTime)));
+      Instant blockedAt = serverClock.clock().instant().plus(plan.schedule().leadTime());
+      localClock.sleeper().sleep(MetricsInterval.timeUntilNextInterval(blockedAt));
       requirePlannedQuotas(pinnedSession);
     }
     return serverClock;
@@ -323,10 +288,7 @@ public final class PausedRestore {
         "The recovery was canceled, because it would have overwritten data that Vault wrote in the meantime, such as a rotated password. Try again when Vault is less busy, or add --allow-lost-writes to recover anyway and lose that data.");
   }
 
-  /**
-   * Takes a snapshot of the paused cluster, and writes two files from it: the backup, and the
-   * snapshot with the recovered data merged in. Returns the baseline for the check for late writes.
-   */
+  /** Takes a snapshot, and writes it twice: as the backup, and with the recovered data added. */
   private LateWriteCheck.Baseline writeBackupAndMerged(
       VaultSession cluster, Options options, StagedFile mergedFile, Runnable reportProgress)
       throws IOException, InterruptedException {
@@ -382,11 +344,7 @@ public final class PausedRestore {
         Thread.interrupted() || failure.filter(InterruptedException.class::isInstance).isPresent();
     listener.onStage(
         interrupted ? RestoreStage.ENDING_PAUSE_BEFORE_EXIT : RestoreStage.ENDING_PAUSE);
-    Instant deadline =
-        localClock
-            .clock()
-            .instant()
-            .plus(interrupted ? TIMEOUT_AFTER_INTERRUPT : END_PAUSE_TIMEOUT);
+    Instant deadline = localNow().plus(interrupted ? TIMEOUT_AFTER_INTERRUPT : END_PAUSE_TIMEOUT);
     // If the node may have received the snapshot without applying it yet, wait first. The snapshot
     // contains the pause's quota configuration, so a restore that begins later would undo ending
     // the pause.
@@ -397,7 +355,7 @@ public final class PausedRestore {
     boolean hasReportedFailure = false;
     boolean wasDenied = false;
     PauseState state = PauseState.UNKNOWN;
-    while (localClock.clock().instant().isBefore(deadline)) {
+    while (localNow().isBefore(deadline)) {
       try {
         polling.sleeper().sleep(delay);
         // Wait and retry if a request is rate limited. The pause exempts these requests, but the
@@ -421,7 +379,7 @@ public final class PausedRestore {
         throw denials.getFirst();
       } catch (InterruptedException interruption) {
         listener.onStage(RestoreStage.ENDING_PAUSE_BEFORE_EXIT);
-        deadline = localClock.clock().instant().plus(TIMEOUT_AFTER_INTERRUPT);
+        deadline = localNow().plus(TIMEOUT_AFTER_INTERRUPT);
       } catch (IOException reason) {
         // A 403 needs an administrator, so report it even after another failure.
         boolean isDenied = reason instanceof VaultException.PermissionDenied;
@@ -434,6 +392,10 @@ public final class PausedRestore {
       }
     }
     return state;
+  }
+
+  private Instant localNow() {
+    return localClock.clock().instant();
   }
 
   /** Aborts the upload, because the cluster was active during the pause. */

@@ -21,10 +21,7 @@ public final class RestoredMountCheck {
 
   private RestoredMountCheck() {}
 
-  /**
-   * Returns a problem if the cluster no longer has a mount's plugin, because the server might not
-   * start with that mount.
-   */
+  /** The server might not start with a mount whose plugin it no longer has. */
   public static Optional<Note> findMissingPlugin(PluginCatalog plugins, Mount mount) {
     if (!plugins.isReadable()) {
       return Optional.of(ItemProblem.PLUGINS_UNREADABLE.note());
@@ -44,14 +41,15 @@ public final class RestoredMountCheck {
     List<String> problems = new ArrayList<>(loadOnStandbysAndCheck(api, mount));
     try {
       if (problems.isEmpty() && mount.type().equals("database")) {
-        problems.addAll(testAllConnections(api, mount.path()));
+        for (String name : api.list(mount.path() + "config")) {
+          testConnection(api, mount.path(), name).ifPresent(problems::add);
+        }
       }
       // Rotate all static roles, because their passwords may have changed between the snapshot and
       // the mount's deletion.
       if (StalePasswords.hasStaticRoles(mount)) {
-        for (String role :
-            listRecursively(
-                api, mount.path() + RotatingEngine.of(mount).orElseThrow().apiPrefix())) {
+        String prefix = mount.path() + RotatingEngine.of(mount).orElseThrow().apiPrefix();
+        for (String role : listRecursively(api, prefix)) {
           rotatePassword(api, mount.path(), role).ifPresent(problems::add);
         }
       }
@@ -66,7 +64,6 @@ public final class RestoredMountCheck {
     return problems;
   }
 
-  /** Lists all names under a path, including nested ones such as {@code team/app}. */
   private static List<String> listRecursively(DataApi api, String prefix)
       throws VaultException, InterruptedException {
     List<String> names = new ArrayList<>();
@@ -104,10 +101,7 @@ public final class RestoredMountCheck {
         .formatted(mount.path(), failure.getMessage());
   }
 
-  /**
-   * Rotates a static role's password, so that Vault and the external system agree on it again.
-   * Returns an error message if that fails.
-   */
+  /** Makes Vault and the external system agree on the password. Returns any error message. */
   public static Optional<String> rotatePassword(DataApi api, String mount, String role)
       throws InterruptedException {
     String path = mount + "rotate-role/" + role;
@@ -137,10 +131,7 @@ public final class RestoredMountCheck {
     }
   }
 
-  /**
-   * Rebuilds a PKI mount's CRLs, and returns an error message if that fails. A recovered issuer
-   * needs this, because deleting it also deleted its CRL.
-   */
+  /** Deleting an issuer also deleted its CRL. Returns an error message if the rebuild fails. */
   public static Optional<String> rebuildCrls(DataApi api, String mount)
       throws InterruptedException {
     try {
@@ -153,18 +144,7 @@ public final class RestoredMountCheck {
     }
   }
 
-  private static List<String> testAllConnections(DataApi api, String mount)
-      throws VaultException, InterruptedException {
-    List<String> problems = new ArrayList<>();
-    for (String name : api.list(mount + "config")) {
-      testConnection(api, mount, name).ifPresent(problems::add);
-    }
-    return problems;
-  }
-
-  /**
-   * Resets a database connection, to test whether the password from the snapshot is still valid.
-   */
+  /** Resets a database connection, to test whether the snapshot's password is still valid. */
   static Optional<String> testConnection(DataApi api, String mount, String name)
       throws InterruptedException {
     try {

@@ -31,16 +31,10 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 public record Rotation(
     String path, Optional<Instant> scheduledAt, Duration period, Duration maxDelay) {
 
-  /**
-   * How long a rotation must be overdue to be considered permanently failing. The pause ignores
-   * such rotations.
-   */
+  /** A rotation that is overdue by this long counts as permanently failing, and is ignored. */
   private static final Duration STUCK_THRESHOLD = Duration.ofMinutes(5);
 
-  /**
-   * Reads the next rotation of each static role in these mounts. The snapshot must be from the same
-   * cluster as the mounts.
-   */
+  /** Reads each static role's next rotation. The mounts must be from the snapshot's cluster. */
   static List<Rotation> findAll(OpenSnapshot snapshot, SnapshotMounts mounts) throws IOException {
     List<Rotation> rotations = new ArrayList<>();
     for (NamespacedMount mount : mounts.all()) {
@@ -86,12 +80,8 @@ public record Rotation(
     return Json.text(storedJson, field).map(Instant::parse);
   }
 
-  /**
-   * Returns whether this rotation may have run by the given time, which is assumed if its due time
-   * is unknown.
-   */
   boolean mayRunBy(Instant time) {
-    return scheduledAt.filter(time::isBefore).isEmpty();
+    return scheduledAt.isEmpty() || !time.isBefore(scheduledAt.get());
   }
 
   /**

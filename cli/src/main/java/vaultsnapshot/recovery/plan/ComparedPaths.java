@@ -9,9 +9,6 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  */
 @FunctionalInterface
 public interface ComparedPaths {
-  /**
-   * Returns whether the planner has compared the item at this path with the snapshot. A path that
-   * the item's mount has since moved away from doesn't count.
-   */
+  /** A path that the item's mount has since moved away from doesn't count as compared. */
   boolean hasCompared(FullPath path) throws IOException, InterruptedException;
 }

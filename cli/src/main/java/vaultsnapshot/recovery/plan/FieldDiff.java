@@ -9,19 +9,13 @@ public sealed interface FieldDiff {
 
   record Value(String name, String before, String after) implements FieldDiff {}
 
-  /**
-   * A change to a list or a map, such as {@code token_policies}, shown as the removed and the added
-   * elements.
-   */
+  /** The elements that a list or a map, such as {@code token_policies}, loses and gains. */
   record Elements(String name, List<String> removed, List<String> added) implements FieldDiff {}
 
   /** A change to a policy document. The text is empty for a policy that doesn't exist. */
   record PolicyDocument(String name, String before, String after) implements FieldDiff {}
 
-  /**
-   * A change that is shown without its values, because the field is secret or isn't known to be
-   * safe to show.
-   */
+  /** A change whose values are hidden, because they are secret or not known to be safe. */
   record Sensitive(String name, Edit edit) implements FieldDiff {}
 
   enum Edit {
@@ -29,7 +23,6 @@ public sealed interface FieldDiff {
     CHANGE,
     REMOVE;
 
-    /** Returns the names of the sensitive fields that get this edit. */
     public List<String> namesIn(List<FieldDiff> fields) {
       return fields.stream()
           .filter(field -> field instanceof Sensitive secret && secret.edit() == this)

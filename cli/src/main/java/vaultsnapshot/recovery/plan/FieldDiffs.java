@@ -49,10 +49,7 @@ public final class FieldDiffs {
       Pattern.compile(
           "(token_|secret_id_)?bound_(?!claims_type).+|allowed_.+|allow_any_name|audience|cidr_list|required_extensions");
 
-  /**
-   * Matches the fields whose durations are written as text in JSON and saved plans. Other durations
-   * are numbers there.
-   */
+  /** These durations are text in JSON and saved plans. Other durations are numbers there. */
   private static final Pattern DURATION_FIELD =
       Pattern.compile(".*(ttl|period|duration|leeway|interval)");
 
@@ -62,12 +59,7 @@ public final class FieldDiffs {
 
   public static List<FieldDiff> between(FieldRules rules, JsonObject current, JsonObject wanted) {
     return rules.differingFields(current, wanted).stream()
-        .map(field ->
-            of(
-                rules,
-                field,
-                rules.normalizedValue(current, field),
-                rules.normalizedValue(wanted, field)))
+        .map(field -> diffOfField(rules, field, current, wanted))
         .toList();
   }
 
@@ -86,19 +78,13 @@ public final class FieldDiffs {
         .toList();
   }
 
-  /**
-   * Returns whether a field has a GitHub team's or user's policies. Any other field with this name
-   * is sensitive.
-   */
+  /** The type matters, because any other field with this name is {@code Sensitive}. */
   public static boolean isGitHubPolicies(FieldDiff field) {
     return field instanceof FieldDiff.Value
         && field.name().equals(AuthMethodKind.GITHUB_POLICY_FIELD);
   }
 
-  /**
-   * Returns whether a field shows the policies of RADIUS's unregistered users. A KV secret's key
-   * with this name is sensitive.
-   */
+  /** Matches unregistered users' policies, but not a KV secret's key with the same name. */
   public static boolean isRadiusPolicies(FieldDiff field) {
     return !(field instanceof FieldDiff.Sensitive)
         && field.name().equals(AuthMethodKind.RADIUS_POLICY_FIELD);
@@ -127,10 +113,7 @@ public final class FieldDiffs {
         .toList();
   }
 
-  /**
-   * Converts a field change from the {@code diff} command, keeping only the values that this
-   * command shows.
-   */
+  /** Keeps only the values that the {@code diff} command shows. */
   public static FieldDiff of(FieldChange change) {
     if (change.from().isPresent()) {
       return new FieldDiff.Value(change.name(), change.from().get(), change.to().orElseThrow());
@@ -140,8 +123,10 @@ public final class FieldDiffs {
         : new FieldDiff.Elements(change.name(), change.removed(), change.added());
   }
 
-  private static FieldDiff of(
-      FieldRules rules, String field, JsonElement current, JsonElement wanted) {
+  private static FieldDiff diffOfField(
+      FieldRules rules, String field, JsonObject currentItem, JsonObject wantedItem) {
+    JsonElement current = rules.normalizedValue(currentItem, field);
+    JsonElement wanted = rules.normalizedValue(wantedItem, field);
     String name = FieldRules.planFieldName(field);
     if (rules.policyTextField().equals(Optional.of(field))) {
       return new FieldDiff.PolicyDocument(name, text(current), text(wanted));
@@ -179,10 +164,7 @@ public final class FieldDiffs {
         || (value instanceof JsonPrimitive primitive && !primitive.isString());
   }
 
-  /**
-   * Formats a field's value for display. An unset value is shown as false, 0 or "none", depending
-   * on the type of the value that it is compared with.
-   */
+  /** Shows an unset value as false, 0 or "none", depending on the other value's type. */
   private static String formatValue(String name, JsonElement value, JsonElement other) {
     if (value.isJsonNull() && other instanceof JsonPrimitive otherPrimitive) {
       if (otherPrimitive.isBoolean()) {

@@ -1,13 +1,12 @@
 package vaultsnapshot.recovery.plan;
 
 /**
- * The codes of the notes on why an item can't be written, or won't work afterwards. Reasons that
- * come from the three-way merge are in {@link MergeSkipReason}.
+ * The codes of the notes on why an item can't be written, or won't work afterwards. "The path" and
+ * "the value" are the note's arguments, and "the token" is the one that runs the command. Reasons
+ * that come from the three-way merge are in {@link MergeSkipReason}.
  */
 public enum ItemProblem implements Note.Code {
-  /**
-   * An error occurred, in Vault or while reading a snapshot. The note's value is the error message.
-   */
+  /** An error occurred, in Vault or while reading a snapshot. The value is its message. */
   ERROR,
   /** The snapshot has nothing at the requested path. */
   NOT_IN_SNAPSHOT,
@@ -18,24 +17,15 @@ public enum ItemProblem implements Note.Code {
    * ones in the snapshot, and its value is the number of further paths that aren't listed.
    */
   SIMILAR_PATHS,
-  /**
-   * Suggests alternatives for a path that the snapshot lacks. The note's paths are items in the
-   * snapshot whose paths end in the same segment.
-   */
+  /** Suggests the snapshot's items whose paths end like an absent one. They are the paths. */
   SAME_NAME_ELSEWHERE,
-  /**
-   * The requested path is only a part of an item, such as a role's {@code role-id}. The note's path
-   * is the whole item.
-   */
+  /** The user requested only a part, such as a {@code role-id}. The path is the whole item. */
   PART_OF_ITEM,
   /** The requested path is empty in the snapshot. */
   EMPTY_IN_SNAPSHOT,
   /** Only {@code restore} can bring back tokens and their cubbyholes. */
   TOKENS_NEED_RESTORE,
-  /**
-   * All KV secrets under the requested path are soft-deleted in the snapshot. The note's value is
-   * their number.
-   */
+  /** All requested KV secrets are soft-deleted in the snapshot. The value is their number. */
   ONLY_DELETED_SECRETS,
   /**
    * The requested path is a whole namespace. If the cluster lacks it, the note's paths are what can
@@ -65,9 +55,7 @@ public enum ItemProblem implements Note.Code {
   FIELDS_NOT_IN_SNAPSHOT,
   /** The cluster's KV version lacks chosen fields. The note's values are their names. */
   FIELDS_NOT_IN_VERSION,
-  /**
-   * Single fields can't be written, because the KV secret's current value is deleted or unreadable.
-   */
+  /** Single fields can't be written, because the current KV value is deleted or unreadable. */
   NO_CURRENT_VALUE,
   /** The chosen KV version is soft-deleted. The note's value is its number. */
   LIVE_VERSION_DELETED,
@@ -85,25 +73,16 @@ public enum ItemProblem implements Note.Code {
   MOUNT_REPLACED,
   /** The item's mount has moved to another namespace since the snapshot. */
   MOUNT_IN_OTHER_NAMESPACE,
-  /**
-   * The mount can't move back, because another mount has taken its original path. The note's path
-   * is the moved mount's current path.
-   */
+  /** The mount can't move back, because another has its place. The path is its current one. */
   MOUNT_PATH_TAKEN,
   /**
    * An auth method that must make room has roles or users. The note's paths are those items,
    * starting with the ones that the snapshot lacks.
    */
   DISPLACES_LOGINS,
-  /**
-   * The mount's type has changed, which Vault can't revert. The note's values are the old and the
-   * current type.
-   */
+  /** Vault can't revert a mount's changed type. The values are the old and the current type. */
   MOUNT_TYPE_CHANGED,
-  /**
-   * The mount needs a plugin that isn't registered in the cluster. The note's value names the
-   * plugin.
-   */
+  /** The mount's plugin isn't registered in the cluster. The value names the plugin. */
   PLUGIN_MISSING,
   /** The token can't list the cluster's plugins. */
   PLUGINS_UNREADABLE,
@@ -116,17 +95,11 @@ public enum ItemProblem implements Note.Code {
   QUOTA_MOUNT_MOVED,
   /** The item is a workflow, and the cluster doesn't run OpenBao. */
   NEEDS_OPENBAO,
-  /**
-   * Vault's API can't unset a field, so reverting it needs {@code --exact}. The note's value is the
-   * field's name.
-   */
+  /** Only {@code --exact} can unset a field, because the API can't. The value is its name. */
   NEEDS_EXACT,
   /** Another transit key has the name. The note can have the value {@link #IN_OTHER_MOUNT}. */
   DIFFERENT_KEY,
-  /**
-   * Old versions of a transit key were trimmed after the snapshot. The note's value is the key's
-   * oldest remaining version.
-   */
+  /** The transit key was trimmed after the snapshot. The value is its oldest version now. */
   KEY_TRIMMED,
   /**
    * Some fields, such as a username or URL, aren't reverted because their old values may not work
@@ -135,10 +108,7 @@ public enum ItemProblem implements Note.Code {
   ACCOUNT_KEPT,
   /** The AppRole's original role ID now belongs to another role. */
   ROLE_ID_TAKEN,
-  /**
-   * Another LDAP library or static role now manages one of this library's service accounts. The
-   * note's path is that library or role.
-   */
+  /** The LDAP library or static role at the path now manages one of this library's accounts. */
   LIBRARY_ACCOUNT_TAKEN,
   /** Another item now has this item's original name. */
   NAME_IN_USE,
@@ -148,10 +118,7 @@ public enum ItemProblem implements Note.Code {
   ISSUER_MISSING,
   /** The CA was revoked after the snapshot, and revocations are never reverted. */
   ISSUER_REVOKED,
-  /**
-   * The CA's parent has revoked it since the snapshot. The note's path is the PKI engine of the
-   * parent CA.
-   */
+  /** The parent CA has revoked the CA since the snapshot. The path is the parent's engine. */
   REVOKED_BY_PARENT,
   /** The entity or group was deleted, and a different one now has its name. */
   IDENTITY_RECREATED,
@@ -162,10 +129,7 @@ public enum ItemProblem implements Note.Code {
    * paths are the other alias's entity or group, and its auth method.
    */
   ALIAS_IN_USE,
-  /**
-   * Adding a group back to its former parent would create a membership cycle. The note's path is
-   * the parent.
-   */
+  /** Adding a group back to its former parent would create a cycle. The path is the parent. */
   GROUP_CYCLE,
   /**
    * The write is refused, because it would replace a working reference with an ID that no longer
@@ -178,63 +142,37 @@ public enum ItemProblem implements Note.Code {
    * the item that had this ID, and its value is that item's {@code IdOwner.Kind}.
    */
   DEAD_REFERENCE,
-  /**
-   * The item doesn't work without another item, which it refers to by name and which no longer
-   * exists. The note's path is the missing item.
-   */
+  /** The item needs another, which it refers to by name. The path is that missing item. */
   DEPENDENCY_MISSING,
-  /**
-   * Giving the item its original ID back would break references to its current ID. The note's paths
-   * are the items with such references.
-   */
+  /** Restoring the original ID would break the items at the paths, which use the current ID. */
   ID_IN_USE,
-  /**
-   * The run would delete or disable the entity of the command's own token. The note's value is the
-   * entity's name.
-   */
+  /** The run would delete or disable the token's entity. The value is the entity's name. */
   TOKEN_LOSES_ENTITY,
-  /**
-   * Moving or replacing an auth method would revoke the command's own token. The note's path is the
-   * auth method.
-   */
+  /** Moving or replacing an auth method would revoke the token. The path is the auth method. */
   TOKEN_LOSES_MOUNT,
-  /**
-   * The run would change the entity of the command's own token. The note's value is the entity's
-   * name.
-   */
+  /** The run would change the token's entity. The value is the entity's name. */
   TOKEN_ENTITY_CHANGES,
-  /**
-   * The run would change a policy of the command's own token. The note's value is the policy's
-   * name.
-   */
+  /** The run would change one of the token's policies. The value is the policy's name. */
   TOKEN_POLICY_CHANGES,
-  /**
-   * The command's own token would lose a policy that it has through a group. The note's value is
-   * the policy's name.
-   */
+  /** The token would lose a policy that it has through a group. The value is the policy's name. */
   TOKEN_LOSES_POLICY,
   /**
-   * The command's own token would gain a policy that restricts it, through a group or because the
-   * run recreates it. The note's value is the policy's name.
+   * The token would gain a policy that restricts it, through a group or because the run recreates
+   * it. The note's value is the policy's name.
    */
   TOKEN_GAINS_DENIAL,
   /**
-   * A write would leave the command's own token with only the default policy, while other writes
-   * must still follow. The note's paths are those that this write changes.
+   * A write would leave the token with only the default policy, while other writes must still
+   * follow. The note's paths are those that this write changes.
    */
   TOKEN_LOCKED_OUT,
-  /** Moving the auth method may revoke the operator's token, whose parent is unknown. */
+  /** Moving the auth method may revoke the token, whose parent is unknown. */
   TOKEN_PARENT_UNKNOWN,
-  /**
-   * Advises a root or orphan token, after the notes on how the operator's token would lose access.
-   */
+  /** Advises a root or orphan token, after the notes on how the token would lose access. */
   NEEDS_OTHER_TOKEN,
   /** The item still differs from the snapshot after its write. */
   STILL_DIFFERS,
-  /**
-   * The change wasn't written, because it is only safe after another write, which failed. The
-   * note's path is that of the failed write.
-   */
+  /** The change wasn't written, because it is only safe after the failed write at the path. */
   BLOCKED,
   /** The item's write failed, and the run didn't change the item. */
   UNTOUCHED,
@@ -246,10 +184,7 @@ public enum ItemProblem implements Note.Code {
   MAY_STILL_ARRIVE,
   /** Check-and-set refused a write, and the item has a version that the plan didn't see. */
   WRITTEN_MEANWHILE,
-  /**
-   * The run created an entity or group but couldn't finish it, so the user must delete it and
-   * retry. The note's path is the one to delete.
-   */
+  /** The run couldn't finish the entity or group at the path. The user must delete it and retry. */
   DELETE_AND_RETRY,
   /**
    * The user may have to cancel the scheduled deletion of KV versions manually. The note's path is

@@ -8,9 +8,7 @@ import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
  * undo} that is being reverted: see {@code UndoMode}.
  */
 public enum MergeSkipReason implements Note.Code {
-  /**
-   * The item was edited again after the incident. The details are the fields that aren't reverted.
-   */
+  /** The item was edited again after the incident. The details are the unreverted fields. */
   EDITED_LATER(Kind.CONFLICT),
   /**
    * Accompanies {@link #EDITED_LATER} when the later edit changed other fields than the incident
@@ -61,29 +59,18 @@ public enum MergeSkipReason implements Note.Code {
   BOUND_TO_REVIVED_SECRET_IDS(Kind.CONFLICT),
   /** Reverting a CRL would make certificates valid again that the current CRL revokes. */
   LIFTS_REVOCATION(Kind.CONFLICT),
-  /**
-   * The version with a KV secret's old value was destroyed after the incident. The detail is the
-   * version number.
-   */
+  /** The KV version with the old value was destroyed later. The detail is its number. */
   DESTROYED_LATER(Kind.CONFLICT),
-  /**
-   * Old versions of a transit key were permanently trimmed. The detail is the key's oldest
-   * remaining version.
-   */
+  /** The transit key was permanently trimmed. The detail is its oldest remaining version. */
   TRIMMED(Kind.CONFLICT),
-  /**
-   * Another item or mount now has the item's old name or path. The detail is that other one's path.
-   */
+  /** Another item or mount now has the item's old name or path. The detail is its path. */
   NAME_TAKEN(Kind.CONFLICT),
   /**
    * An identity alias can't be reverted, because it would conflict with another alias. The details
    * are the paths of the other alias's entity or group, and of its auth method.
    */
   ALIAS_TAKEN(Kind.CONFLICT),
-  /**
-   * Adding a group back to its former parent would create a membership cycle. The detail is the
-   * parent's path.
-   */
+  /** Adding a group back to its former parent would create a cycle. The detail is the parent. */
   CYCLE(Kind.CONFLICT),
   /**
    * The group or member of a membership was deleted, and a different one now has its name. The
@@ -91,21 +78,12 @@ public enum MergeSkipReason implements Note.Code {
    */
   LINK_TO_NAMESAKE(Kind.CONFLICT),
 
-  /**
-   * A storage record of a type that the CLI doesn't know has changed. It is reverted only if the
-   * user gives its exact path.
-   */
+  /** A storage record of an unknown type has changed. Only its exact path reverts it. */
   UNKNOWN_RECORD(Kind.CONFLICT),
 
-  /**
-   * The item is an audit device. It is never recovered, because a broken one can block all
-   * requests.
-   */
+  /** An audit device is never recovered, because a broken one can block all requests. */
   AUDIT_DEVICE(Kind.IMPOSSIBLE),
-  /**
-   * The item is a deleted namespace, or was in one. If the item is the namespace itself, the detail
-   * is its path.
-   */
+  /** The item was in a deleted namespace, or is one. In that case, the detail is its path. */
   NAMESPACE_DELETED(Kind.IMPOSSIBLE),
   /** A namespace's settings changed, which the user must revert manually. */
   NAMESPACE_CHANGED(Kind.IMPOSSIBLE),
@@ -118,10 +96,7 @@ public enum MergeSkipReason implements Note.Code {
    * it: a salt, a mount's internal key, or an unknown record of a built-in mount.
    */
   FIXED_RECORD(Kind.IMPOSSIBLE),
-  /**
-   * The server was already disabling the mount when the snapshot from before the incident was
-   * taken, so the mount's data may be incomplete.
-   */
+  /** The earlier snapshot shows the mount being disabled, so its data may be incomplete. */
   INCOMPLETE_ENGINE(Kind.IMPOSSIBLE),
   /** The engine was upgraded from KV v1 to v2, which Vault can't revert. */
   KV_UPGRADED(Kind.IMPOSSIBLE),
@@ -149,9 +124,7 @@ public enum MergeSkipReason implements Note.Code {
    * they were rotated out after a leak.
    */
   KEPT_SIGNING_KEYS(Kind.INFO),
-  /**
-   * The revert of a run keeps an OIDC key's current signing keys, which may be newer than the run.
-   */
+  /** The revert of a run keeps an OIDC key's signing keys, which may be newer than the run. */
   KEPT_SIGNING_KEYS_AFTER_RUN(Kind.INFO),
   /**
    * An entity or group that a run created stays in a group that gives it a {@code deny} rule. The
@@ -170,23 +143,13 @@ public enum MergeSkipReason implements Note.Code {
   LINKED_TO_COPY(Kind.INFO),
   /** The item is a KV secret that is already soft-deleted in the snapshot to recover from. */
   ALREADY_DELETED(Kind.INFO),
-  /**
-   * The item is a KV secret, CA or policy that expired as scheduled. Its expiry was already set
-   * before the incident.
-   */
+  /** The KV secret, CA or policy expired as was scheduled before the incident. */
   EXPIRED(Kind.INFO),
-  /**
-   * The incident destroyed older versions of a KV secret, which aren't recovered. The details are
-   * their version numbers.
-   */
+  /** Older KV versions that the incident destroyed stay lost. The details are their numbers. */
   DESTROYED_VERSIONS(Kind.INFO),
-  /**
-   * A lowered {@code max_versions} has removed versions of a KV secret, which aren't recovered. The
-   * details are their version numbers.
-   */
+  /** A lower {@code max_versions} removed KV versions for good. The details are their numbers. */
   REMOVED_VERSIONS(Kind.INFO);
 
-  /** Whether a reason is a conflict, a limitation or only informational. */
   public enum Kind {
     /** Reverting the change would lose later work. The user decides. */
     CONFLICT,

@@ -44,16 +44,13 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
       return new Note(this, List.copyOf(paths), List.of());
     }
 
-    /** Returns a list of one note with these values, or an empty list if there are no values. */
+    /** Returns one note with these values, or no note if there are none. */
     default List<Note> noteListIfAny(Collection<?> values) {
       return values.isEmpty() ? List.of() : List.of(noteWithValues(values));
     }
   }
 
-  /**
-   * Thrown if a note's path or value is missing or has the wrong type. This happens only if
-   * somebody has edited a saved plan file.
-   */
+  /** Thrown for a missing or mistyped path or value, which only an edited plan file can have. */
   public static final class InvalidArgument extends IllegalArgumentException {
     InvalidArgument(Code code) {
       super(

@@ -21,11 +21,7 @@ public final class NoteValues {
     }
   }
 
-  /**
-   * The values of {@link SnapshotWarning#SEAL_KEY_NOT_COMPARED}.
-   *
-   * @param referenceSnapshot the snapshot that couldn't be read; empty if the listing failed
-   */
+  /** The values of {@link SnapshotWarning#SEAL_KEY_NOT_COMPARED}. */
   public record UncomparedSealKey(String key, String referenceSnapshot, String error) {
     public static UncomparedSealKey of(Note note) {
       return new UncomparedSealKey(note.valueAt(0), note.valueAt(1), note.valueAt(2));
@@ -39,10 +35,7 @@ public final class NoteValues {
     }
   }
 
-  /**
-   * The values of {@link SnapshotWarning#DOUBTFUL_TIME}, which are also the first values of {@link
-   * SnapshotWarning#RAFT_INDEX_DROPS}.
-   */
+  /** The first four values of each {@link SnapshotWarning} about a lower Raft index. */
   public record IndexDrop(String snapshot, long index, String earlierSnapshot, long earlierIndex) {
     public static IndexDrop of(Note note) {
       return new IndexDrop(note.valueAt(0), note.number(1), note.valueAt(2), note.number(3));

@@ -1,8 +1,6 @@
 package vaultsnapshot.recovery.plan;
 
-/**
- * The codes of the notes on what a plan leaves out by design. None of these makes the command fail.
- */
+/** The codes of the notes on what a plan leaves out by design. None makes the command fail. */
 public enum OmissionReason implements Note.Code {
   /** The item was created after the snapshot, so it stays. */
   ADDED,
@@ -10,15 +8,9 @@ public enum OmissionReason implements Note.Code {
   DIFFERS,
   /** The API can't write the item, so it was neither compared nor recovered. */
   UNCOMPARED,
-  /**
-   * The KV secret matches the snapshot, but {@code delete_version_after} will delete it. The note's
-   * value is the deletion time.
-   */
+  /** The KV secret matches, but {@code delete_version_after} will delete it. The value is when. */
   SCHEDULED_DELETION,
-  /**
-   * The item is recovered without some fields that the server's API can't set. The note's values
-   * are their names.
-   */
+  /** The item is recovered without fields that the API can't set. The values are their names. */
   UNSUPPORTED_FIELDS,
   /**
    * The item may allow more than it did, because the server doesn't support one of its
@@ -27,9 +19,7 @@ public enum OmissionReason implements Note.Code {
   UNSUPPORTED_RESTRICTION,
   /** The mount's tune settings may still differ, because the token can't read them all. */
   UNREADABLE_TUNING,
-  /**
-   * The write may evict older KV versions: the token can't read the engine's {@code max_versions}.
-   */
+  /** The write may evict KV versions: the token can't read the engine's {@code max_versions}. */
   UNREADABLE_LIMITS,
   /** The transit key gets only the versions that the snapshot has. */
   NEWER_KEY_VERSIONS,
@@ -47,24 +37,12 @@ public enum OmissionReason implements Note.Code {
   /** The entity's MFA secrets are neither compared nor recovered. */
   MFA_SECRETS,
 
-  /**
-   * The group doesn't regain some subgroups, because it is now inside them. The note's paths are
-   * those subgroups.
-   */
+  /** The group doesn't regain the subgroups at the paths, because it is now inside them. */
   CYCLIC_SUBGROUPS,
-  /**
-   * The PKI issuer gets a new ID, which breaks the roles that refer to its old ID. The note's paths
-   * are those roles.
-   */
+  /** The PKI issuer gets a new ID. The paths are the roles that break, as they use the old one. */
   ISSUER_ID,
-  /**
-   * The PKI role names its issuer, and a different issuer now has that name. The note's value is
-   * the name.
-   */
+  /** A different issuer now has the name that the PKI role refers to. The value is that name. */
   ISSUER_REPLACED,
-  /**
-   * The item refers to a PKI issuer that no longer exists, and that the plan doesn't recover. The
-   * note's path is the issuer.
-   */
+  /** The item's PKI issuer no longer exists, and isn't recovered. The path is the issuer. */
   ISSUER_NOT_RECOVERED
 }

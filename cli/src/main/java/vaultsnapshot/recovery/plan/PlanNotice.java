@@ -17,10 +17,7 @@ public enum PlanNotice implements Note.Code {
    * role, but keeps such items that the run created. The note's paths are those that it keeps.
    */
   CREATED_ACCESS_MAY_WIDEN,
-  /**
-   * The server was upgraded between the two snapshots. The note's values are the old and the new
-   * version.
-   */
+  /** The server was upgraded between the snapshots. The values are the old and new version. */
   SERVER_UPGRADED,
   /** The snapshot has the cluster's ID, but none of its keys. */
   UNPROVEN_CLUSTER_ID,
@@ -41,10 +38,7 @@ public enum PlanNotice implements Note.Code {
    * snapshot.
    */
   ITEMS_LEFT_BEHIND,
-  /**
-   * The plan overwrites items without {@code --overwrite}, because the user typed their exact
-   * paths.
-   */
+  /** The plan overwrites without {@code --overwrite}, because the user typed the items' paths. */
   OVERWRITE_ASSUMED,
   /**
    * The plan takes a KV version from Vault's own history, chosen by its date without decrypting the
@@ -60,15 +54,9 @@ public enum PlanNotice implements Note.Code {
    * equivalent {@code vault secrets enable} command.
    */
   ENABLES_ENGINE,
-  /**
-   * The plan writes the items into a new secrets engine that has replaced the original at the same
-   * path. The note's path is the mount.
-   */
+  /** The items go to a new engine that has replaced the original. The path is the mount. */
   DIFFERENT_ENGINE,
-  /**
-   * The requested items are compared and written at their mount's new path, which is the note's
-   * path.
-   */
+  /** The items are compared and written in their moved mount. The path is the mount's new one. */
   FOLLOWS_MOVED_MOUNT,
   /**
    * A KV engine's {@code delete_version_after} deletes versions sooner than in the snapshot, and
@@ -106,15 +94,9 @@ public enum PlanNotice implements Note.Code {
   WHOLE_MOUNTS,
   /** A recovered database engine has the snapshot's root passwords, which may be outdated. */
   DATABASE_PASSWORDS,
-  /**
-   * The {@code undo} command has kept items that were added since the snapshot from before the
-   * incident. The note's paths are those items.
-   */
+  /** The undo has kept the items at the paths, which were added since the earlier snapshot. */
   ADDED_SINCE,
-  /**
-   * Some items keep passwords or keys that differ from those before the incident. The note's paths
-   * are those items.
-   */
+  /** The items at the paths keep passwords or keys that differ from those before the incident. */
   CREDENTIALS_CHANGED_SINCE,
   /**
    * The {@code undo} command hasn't revoked the secret IDs and tokens that were issued since the
@@ -122,35 +104,20 @@ public enum PlanNotice implements Note.Code {
    * number of tokens.
    */
   ISSUED_SINCE,
-  /**
-   * Unexpired tokens disappeared between the two snapshots, and can't be recovered. The note's
-   * value is their number.
-   */
+  /** Unexpired tokens vanished between the snapshots, for good. The value is their number. */
   TOKENS_REVOKED,
   /**
    * A mount already exists, so {@code --whole} doesn't replace it, and its items are compared one
    * by one. The note's path is the mount.
    */
   ALREADY_MOUNTED,
-  /**
-   * Some changes could take access away from the token that runs the command. The note's paths are
-   * those of the changes.
-   */
+  /** The changes at the paths could take access away from the token that runs the command. */
   AFFECTS_OWN_TOKEN,
-  /**
-   * The plan attaches policies that don't exist, which can lock users out. The note's paths are the
-   * missing policies.
-   */
+  /** The plan attaches missing policies, which can lock users out. The paths are the policies. */
   POLICIES_MISSING,
-  /**
-   * The plan recreates logins without the entities that restricted them. The note's paths are those
-   * entities.
-   */
+  /** The plan recreates logins without the entities that restricted them, which are the paths. */
   RESTRICTIONS_MISSING,
-  /**
-   * Failed writes have blocked other access changes. The note's paths are those of the failed
-   * writes.
-   */
+  /** Failed writes have blocked other access changes. The paths are the failed writes. */
   ACCESS_CHANGES_BLOCKED,
   /** The pause may have overwritten writes that Vault accepted meanwhile. */
   LOST_WRITES,

@@ -21,8 +21,7 @@ public record RunResult(
   public enum Status {
     COMPLETE,
     /**
-     * The command ran to its end, but some items weren't recovered or don't work, or the cluster
-     * needs attention.
+     * The command finished, but some items failed or don't work, or the cluster needs attention.
      */
     PARTIAL,
     /** The user has declined the plan, so nothing was written. */
@@ -38,11 +37,11 @@ public record RunResult(
   /** Returns the result of a run that reached its end. */
   public static RunResult of(
       Collection<FullPath> writtenPaths, List<Skip> remaining, List<Note> notices) {
-    boolean hasFailed =
-        remaining.stream().anyMatch(Skip::isFailure)
-            || notices.stream().anyMatch(note -> note.is(PlanNotice.CLUSTER_NEEDS_ATTENTION));
     Set<FullPath> failedPaths =
         remaining.stream().filter(Skip::isFailure).map(Skip::path).collect(Collectors.toSet());
+    boolean hasFailed =
+        !failedPaths.isEmpty()
+            || notices.stream().anyMatch(note -> note.is(PlanNotice.CLUSTER_NEEDS_ATTENTION));
     return new RunResult(
         hasFailed ? Status.PARTIAL : Status.COMPLETE,
         writtenPaths.stream()

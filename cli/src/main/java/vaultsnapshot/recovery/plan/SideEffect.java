@@ -1,10 +1,8 @@
 package vaultsnapshot.recovery.plan;
 
-/** The codes of the notes on what a write does beyond changing fields. */
+/** The codes of the notes on what a write does beyond changing fields, with their arguments. */
 public enum SideEffect implements Note.Code {
-  /**
-   * The item was deleted and recreated after the snapshot, so the current item isn't the original.
-   */
+  /** The current item isn't the original, but was recreated after the snapshot. */
   RECREATED,
   /** The write replaces a value of which Vault keeps no copy. */
   LOSES_VALUE,
@@ -21,33 +19,20 @@ public enum SideEffect implements Note.Code {
   REVERTS_WRITES,
   /** Only some fields of a KV secret are written. The note's values are their names. */
   ONLY_FIELDS,
-  /**
-   * The recovered fields come from a KV version that several writes followed. The note's value is
-   * their number.
-   */
+  /** The fields come from a KV version with several later ones. The value is their number. */
   HAS_LATER_VERSIONS,
-  /**
-   * The value comes from the running cluster. The note's values are its version's number and time.
-   */
+  /** The data comes from the running cluster. The values are its version's number and time. */
   FROM_LIVE_VERSION,
-  /**
-   * Numbers are written as KV v2 returned them, which may be rounded. The note's values are the
-   * names of their fields.
-   */
+  /** KV v2 may have rounded the numbers that are written. The values are their fields' names. */
   MAY_ROUND_NUMBERS,
-  /**
-   * The write lowers {@code max_versions}, so writing a value permanently deletes the oldest KV
-   * versions.
-   */
+  /** The write lowers {@code max_versions}, so writing a value destroys the oldest versions. */
   DESTROYS_VERSIONS,
   /**
    * The new KV version exceeds {@code max_versions}, so Vault permanently deletes the oldest
    * versions. The note's values are their numbers.
    */
   EVICTS_VERSIONS,
-  /**
-   * The write undeletes the KV secret's current version. The note's value is that version's number.
-   */
+  /** The write undeletes the KV secret's current version. The value is its number. */
   UNDELETES,
   /**
    * Vault will delete the recovered KV version after some time. The note's value is the {@code
@@ -56,10 +41,7 @@ public enum SideEffect implements Note.Code {
   DELETED_AFTER,
   /** A new KV version is written, because the current one is scheduled for deletion. */
   REPLACES_EXPIRING_VERSION,
-  /**
-   * The recovered value becomes version 1 of the KV secret. The note's value is its version number
-   * in the snapshot.
-   */
+  /** The recovered data becomes KV version 1. The value is its number in the snapshot. */
   RENUMBERED,
   /** Only the KV secret's metadata is recovered, because it has no version in the snapshot. */
   METADATA_ONLY,
@@ -68,10 +50,7 @@ public enum SideEffect implements Note.Code {
    * version, which an interrupted run can cause.
    */
   HAS_NO_VERSION,
-  /**
-   * The write brings back the value of a KV version that somebody has destroyed. The note's value
-   * is that version's number.
-   */
+  /** The write recovers the data of a destroyed KV version. The value is its number. */
   FROM_DESTROYED_VERSION,
   /**
    * The write cancels the deletion that {@code delete_version_after} has scheduled for KV versions.
@@ -92,27 +71,15 @@ public enum SideEffect implements Note.Code {
   RESETS_TO_DEFAULTS,
   /** The write replaces Vault's default settings with the snapshot's. */
   REPLACES_DEFAULTS,
-  /**
-   * The storage record is of an unknown type, so it could be a spent credential that becomes valid
-   * again.
-   */
+  /** The record's type is unknown, so it could be a spent credential that becomes valid again. */
   UNRECOGNIZED_RECORD,
-  /**
-   * The AppRole is recovered with its secret IDs, which become valid again. The note's value is
-   * their number.
-   */
+  /** The recovered AppRole's secret IDs become valid again. The value is their number. */
   WITH_SECRET_IDS,
   /** The item is recovered with its credentials from the snapshot. */
   WITH_CREDENTIALS,
-  /**
-   * The write replaces the item's current credentials with those from the snapshot. The note's
-   * values name those credentials.
-   */
+  /** The write replaces the item's credentials with the snapshot's. The values name them. */
   REPLACES_CREDENTIALS,
-  /**
-   * The write recovers credentials that were erased from the item. The note's values name those
-   * credentials.
-   */
+  /** The write recovers credentials that were erased from the item. The values name them. */
   REFILLS_CREDENTIALS,
   /** The write invalidates current secret IDs of an AppRole. The note's value is their number. */
   INVALIDATES_SECRET_IDS,
@@ -121,8 +88,7 @@ public enum SideEffect implements Note.Code {
   /** The OIDC key that replaces the current one is overdue, so Vault rotates it within a minute. */
   OVERDUE_KEY,
   /**
-   * The current transit key is renamed to make room for the key from the snapshot. The note's path
-   * is its new path.
+   * The current transit key is renamed to make room for the snapshot's. The path is its new one.
    */
   RENAMES_KEY,
   /** The write adds the key versions that only the snapshot has. */
@@ -142,10 +108,7 @@ public enum SideEffect implements Note.Code {
    * note's value is the duplicate's name.
    */
   TAKES_ALIAS,
-  /**
-   * The write deletes a duplicate entity that Vault created at a login. The note's value is the
-   * duplicate's name.
-   */
+  /** The write deletes a duplicate entity that Vault created at a login. The value is its name. */
   DELETES_LOGIN_ENTITY,
   /** The write deletes the current entity with this name, whose tokens stop working. */
   DELETES_ENTITY,
@@ -158,20 +121,14 @@ public enum SideEffect implements Note.Code {
   JOINS_GROUPS,
   /** The group regains subgroups. The note's values are their names. */
   REGAINS_SUBGROUPS,
-  /**
-   * An external group gets its alias back, so entities join it. The note's values are those
-   * entities.
-   */
+  /** An external group regains its alias, so entities join it. The values are the entities. */
   GAINS_ALIAS_MEMBERS,
   /**
    * An external group gets its alias back, so entities that were its members in the snapshot rejoin
    * it. The note's values are those entities.
    */
   REGAINS_ALIAS_MEMBERS,
-  /**
-   * An external group loses its current alias, so entities leave it. The note's values are those
-   * entities.
-   */
+  /** An external group loses its alias, so entities leave it. The values are the entities. */
   LOSES_ALIAS_MEMBERS,
   /** The entity gets its earlier MFA secrets back. */
   REVERTS_MFA_SECRETS,
@@ -182,25 +139,13 @@ public enum SideEffect implements Note.Code {
   MATCHED_BY_NAME,
   /** An entire mount is recovered. The note's value is its type. */
   WHOLE_MOUNT,
-  /**
-   * Lists what an auth method contains when it is recovered as a whole. The note's values are its
-   * items, such as users and roles.
-   */
+  /** An auth method is recovered as a whole. The values are its users, roles and other items. */
   WITH_ITEMS,
-  /**
-   * An entire mount is recovered, except for items that the user didn't select. The note's value is
-   * their number.
-   */
+  /** An entire mount is recovered, except for unselected items. The value is their number. */
   WITHOUT_ITEMS,
-  /**
-   * The recovered mount replaces an empty mount at the same path. The note's value is the empty
-   * mount's type.
-   */
+  /** The recovered mount replaces an empty one at its path. The value is the empty one's type. */
   REPLACES_EMPTY_MOUNT,
-  /**
-   * The mount that is now at this path is moved away to make room for the recovered one. The note's
-   * path is where it is moved to.
-   */
+  /** The current mount is moved to make room for the recovered one. The path is its new one. */
   MOVES_MOUNT_ASIDE,
   /** Lists what moves away with that mount. The note's values are relative to the mount. */
   MOVES_ITEMS_ASIDE,

@@ -43,10 +43,7 @@ public final class NearestNames {
     return nearestNames.asNote();
   }
 
-  /**
-   * Considers a candidate name, and keeps it if it is among the most similar so far. Similarity is
-   * the share of adjacent letter pairs that it has in common with the mistyped name.
-   */
+  /** Similarity is the share of adjacent letter pairs that a name shares with the typed one. */
   void add(String name) {
     Set<String> pairs = letterPairsIn(name);
     long commonPairCount = pairs.stream().filter(wantedPairs::contains).count();

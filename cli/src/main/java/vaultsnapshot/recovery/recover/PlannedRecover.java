@@ -12,6 +12,7 @@ import vaultsnapshot.recovery.apply.PlannedRun;
 import vaultsnapshot.recovery.apply.WritePlan;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.compare.MissingRestrictions;
+import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.pause.CurrentClusterReader;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.plan.ComparedPaths;
@@ -42,10 +43,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   private final OpenSnapshot sourceSnapshot;
   private Optional<PausePlan> pause = Optional.empty();
 
-  /**
-   * The inputs that stay the same when the run is planned again, for example with another
-   * exclusion.
-   */
+  /** The inputs that stay the same when the run is planned again. */
   public record Inputs(
       OpenSnapshot snapshot,
       CurrentClusterReader clusterReader,
@@ -54,10 +52,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
 
   /** Receives progress events during planning. */
   public interface Listener {
-    /**
-     * Called when the comparison of the snapshot with the cluster begins. Returns a callback for
-     * the number of items compared so far.
-     */
+    /** Called when the comparison begins. Returns a callback for the number of items compared. */
     IntConsumer onComparing();
 
     /** Called when the comparison is over, even if it has failed. */
@@ -111,10 +106,6 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
         : initialRun;
   }
 
-  /**
-   * Returns a view of the snapshot that hides its damaged records, or empty if no record is
-   * damaged.
-   */
   private static Optional<OpenSnapshot> findViewWithoutDamage(Inputs inputs) throws IOException {
     KnownDamage damage = KnownDamage.findInSnapshot(inputs.snapshot());
     if (damage.isEmpty()) {
@@ -159,17 +150,12 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
     return leftOut;
   }
 
-  /**
-   * Returns the description of the running cluster. This takes a snapshot of the cluster, unless
-   * planning has already taken one.
-   */
+  /** Takes a snapshot of the cluster, unless planning has already taken one. */
   public TargetCluster readTargetCluster() throws IOException, InterruptedException {
     return inputs.clusterReader().run().target();
   }
 
-  /**
-   * Returns whether a path is under a prefix such as cubbyhole/, where nothing can be recovered.
-   */
+  /** Returns whether a path is under a prefix where nothing is recoverable, such as cubbyhole/. */
   public boolean refusesWithoutLookup() {
     return plan().skipped().stream()
         .flatMap(skip -> skip.reasons().stream())
@@ -180,10 +166,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
     return notices.contains(PlanNotice.OVERWRITE_ASSUMED.note());
   }
 
-  /**
-   * Returns the paths that the plan writes or can't write; see {@link
-   * RecoveryPlan#pathsNeedingAttention}.
-   */
+  /** Returns the paths that the plan writes or can't write. */
   public Set<FullPath> pathsNeedingAttention() {
     return plan.pathsNeedingAttention(request);
   }
@@ -194,11 +177,8 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
 
   public PlannedRecover replanWithOption(RecoverOption option, Note... extraNotices)
       throws IOException, InterruptedException {
-    return planFor(
-        inputs,
-        request.withOption(option),
-        leftOut,
-        Stream.concat(notices.stream(), Stream.of(extraNotices)).toList());
+    List<Note> allNotices = Stream.concat(notices.stream(), Stream.of(extraNotices)).toList();
+    return planFor(inputs, request.withOption(option), leftOut, allNotices);
   }
 
   /** Returns whether this plan gives items new IDs that a pause ({@code --exact}) could avoid. */
@@ -227,10 +207,8 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   @Override
   public Optional<PausePlan> planPauseOnce() throws IOException, InterruptedException {
     if (pause.isEmpty() && plan.needsPause() && !writePlan().plan().isBlocked()) {
-      pause =
-          Optional.of(
-              PausePlan.prepare(
-                  inputs.clusterReader().run(), sourceSnapshot(), writePlan().pauseContent()));
+      CurrentCluster cluster = inputs.clusterReader().run();
+      pause = Optional.of(PausePlan.prepare(cluster, sourceSnapshot, writePlan().pauseContent()));
     }
     return pause;
   }
@@ -256,15 +234,10 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
 
   /** Plans again with one more path excluded, as if it had been given with {@code --exclude}. */
   public PlannedRecover replanExcluding(FullPath path) throws IOException, InterruptedException {
-    Selection selection = request.selection();
-    return planFor(
-        inputs,
-        request.withSelection(
-            new Selection(
-                selection.paths(),
-                Stream.concat(selection.exclusions().stream(), Stream.of(path.text())).toList())),
-        leftOut,
-        notices);
+    List<String> exclusions = new ArrayList<>(request.selection().exclusions());
+    exclusions.add(path.text());
+    Selection selection = new Selection(request.selection().paths(), exclusions);
+    return planFor(inputs, request.withSelection(selection), leftOut, notices);
   }
 
   @Override
