@@ -4,7 +4,6 @@ import com.google.gson.JsonObject;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -58,9 +57,9 @@ final class ItemMerge {
   }
 
   private MergeResult merge(StoredItem storedItem) {
-    Optional<MountState> mount =
+    Optional<MountState> oldMount =
         states.oldMountAtPrefix(storedItem.parsedKey().mountStoragePrefix());
-    if (mount.isEmpty() || !isSelected(storedItem)) {
+    if (oldMount.isEmpty() || !isSelected(storedItem)) {
       return MergeResult.NOTHING;
     }
     ItemRef item = refOf(storedItem);
@@ -70,18 +69,18 @@ final class ItemMerge {
       return storedItem.fieldRules().differingFields(fieldsOf(before), fieldsOf(after)).isEmpty()
           ? MergeResult.NOTHING
           : states.mergeInCurrentMount(
-              mount.get(), item, current -> mergeSettings(item, current, storedItem));
+              oldMount.get(), item, mount -> mergeSettings(item, mount, storedItem));
     }
     boolean wasDeletedOrRecreated = after.filter(storedItem::isSameItemAs).isEmpty();
     if (wasDeletedOrRecreated) {
       return states.mergeInCurrentMount(
-          mount.get(), item, current -> deletedItemMerge.merge(item, current, storedItem));
+          oldMount.get(), item, mount -> deletedItemMerge.merge(item, mount, storedItem));
     }
     if (editedItemMerge.hasChangeToRevert(storedItem, after.get())) {
       return states.mergeInCurrentMount(
-          mount.get(),
+          oldMount.get(),
           item,
-          current -> editedItemMerge.merge(item, current, storedItem, after.get()));
+          mount -> editedItemMerge.merge(item, mount, storedItem, after.get()));
     }
     return MergeResult.NOTHING;
   }
@@ -134,13 +133,12 @@ final class ItemMerge {
     Map<String, StoredItem> remainingItems = new HashMap<>(states.now.items());
     itemWritesOf(mergeResult)
         .forEach(write -> write.current().ifPresent(item -> remainingItems.remove(item.id())));
-    SuccessorFinder namesakeFinder = new SuccessorFinder(Map.of(), remainingItems);
+    SuccessorFinder namesakeFinder = new SuccessorFinder(/* oldItems= */ Map.of(), remainingItems);
     for (WantedWrite.Item write : itemWritesOf(mergeResult).toList()) {
       Optional<StoredItem> namesake = namesakeFinder.namesakeOf(write.wantedOrCurrent());
       if (namesake.isPresent()) {
         return withUniqueNames(
-            withWriteSkipped(
-                mergeResult, write, MergeSkipReason.NAME_TAKEN, namesake.get().path()));
+            mergeResult.withWriteSkipped(write, MergeSkipReason.NAME_TAKEN, namesake.get().path()));
       }
     }
     return mergeResult;
@@ -156,19 +154,11 @@ final class ItemMerge {
           write.wanted().flatMap(CaRecords::storageKeyOfDefault).flatMap(states.before::item);
       if (defaultItem.isPresent() && !idsAfterMerge.contains(defaultItem.get().id())) {
         filteredResult =
-            withWriteSkipped(
-                filteredResult, write, MergeSkipReason.LINK_LEFT_OUT, defaultItem.get().path());
+            filteredResult.withWriteSkipped(
+                write, MergeSkipReason.LINK_LEFT_OUT, defaultItem.get().path());
       }
     }
     return filteredResult;
-  }
-
-  private static MergeResult withWriteSkipped(
-      MergeResult mergeResult, WantedWrite write, MergeSkipReason reason, String detail) {
-    List<WantedWrite> otherWrites =
-        mergeResult.wantedWrites().stream().filter(other -> !other.equals(write)).toList();
-    return new MergeResult(otherWrites, mergeResult.unrevertedChanges())
-        .withUnrevertedIfAny(write.item(), reason, List.of(detail));
   }
 
   private static Stream<WantedWrite.Item> itemWritesOf(MergeResult mergeResult) {

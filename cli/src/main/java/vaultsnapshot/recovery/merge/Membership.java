@@ -18,9 +18,12 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 public record Membership(String groupId, String memberId, boolean isMemberAGroup) {
   /** Returns the memberships of the group's entities, and its own in its parent groups. */
   public static Stream<Membership> storedIn(Identity group) {
+    String id = group.id();
     return Stream.concat(
-        group.memberIds().stream().map(entity -> new Membership(group.id(), entity, false)),
-        group.parentIds().stream().map(parent -> new Membership(parent, group.id(), true)));
+        group.memberIds().stream()
+            .map(entity -> new Membership(id, entity, /* isMemberAGroup= */ false)),
+        group.parentIds().stream()
+            .map(parent -> new Membership(parent, id, /* isMemberAGroup= */ true)));
   }
 
   /**

@@ -38,7 +38,7 @@ final class MembershipMerge {
   private final Map<String, Set<String>> memberIdsByGroup = new HashMap<>();
   private final Map<String, Set<String>> parentIdsByGroup = new HashMap<>();
 
-  /** The memberships in the running cluster, except those that the merge removes. */
+  /** The running cluster's memberships, less those that {@link #revertAddition} removes. */
   private final Set<Membership> remainingMemberships;
 
   MembershipMerge(
@@ -90,7 +90,8 @@ final class MembershipMerge {
         if (draft.now.get(parent).isEmpty()
             && draft.get(parent).isPresent()
             && !draft.isRemoved(group.id())) {
-          editableIdsFor(new Membership(parent, group.id(), true)).remove(parent);
+          editableIdsFor(new Membership(parent, group.id(), /* isMemberAGroup= */ true))
+              .remove(parent);
         }
       }
     }
@@ -102,6 +103,8 @@ final class MembershipMerge {
     if (isKeptWithAddedGroup(membership) || draft.isRemoved(storingId)) {
       return;
     }
+    // A subgroup's membership is also selected through its parent, unless the incident added that.
+    // A reference to an entity or group that the merge removes goes even without being selected.
     boolean isSelected =
         wants(storingId)
             || (existedBefore(membership.groupId()) && wants(membership.groupId()))
@@ -184,7 +187,7 @@ final class MembershipMerge {
   private boolean imposesDenial(Membership membership) {
     Set<PolicyName> lostPolicies = effectivePoliciesOf(membership.groupId());
     if (!isAddedAndKept(membership.memberId())) {
-      // An old subgroup must not keep a new parent's grants for a denial that it has anyway.
+      // Ignore denials that an old subgroup has anyway. Staying would only add the parent's grants.
       lostPolicies.removeAll(effectivePoliciesOf(membership.memberId()));
     }
     return lostPolicies.stream().anyMatch(isDenyingPolicy);
@@ -212,6 +215,8 @@ final class MembershipMerge {
       reportUnavailableSide(membership, selectedId, oppositeId);
       return;
     }
+    // Without overwriting, existing entities and groups only regain memberships with recovered
+    // ones.
     boolean isRequested =
         (isPartOf(membership, selectedId) && draft.options.overwritesExisting())
             || selectionIncludesMemberships(selectedId)
@@ -230,6 +235,7 @@ final class MembershipMerge {
     editableIdsFor(membership).add(membership.referencedId());
     draft.forceWriteIfIdChanges(membership);
     if (draft.isRecreated(oppositeId)) {
+      // The membership is restored, but tell the user that its other side has a new ID.
       draft.reportUnreverted(
           selectedId, MergeSkipReason.LINKED_TO_COPY, List.of(draft.currentPathOf(oppositeId)));
     }
@@ -278,12 +284,12 @@ final class MembershipMerge {
    */
   private void reportNamesakeIfNotLinked(String selectedId, Membership membership) {
     if (!remainingMemberships.contains(membership)) {
-      String namesake =
+      String replacementId =
           selectedId.equals(membership.groupId()) ? membership.memberId() : membership.groupId();
       draft.reportUnreverted(
           selectedId,
           MergeSkipReason.LINK_TO_NAMESAKE,
-          Stream.of(namesake, membership.groupId(), membership.memberId())
+          Stream.of(replacementId, membership.groupId(), membership.memberId())
               .map(id -> draft.pathOf(draft.get(id).orElseThrow().path()).text())
               .toList());
     }

@@ -29,37 +29,34 @@ public record MergeResult(
     MergeResult mountResult = new MountMerge(states, selection).run();
     // A quota or alias can only be reverted if its mount exists afterwards, so collect the mounts
     // that are recovered.
-    Set<String> recoveredMountUuids =
+    Set<String> recoveredUuids =
         mountResult.wantedWrites().stream()
             .filter(WantedWrite.WholeMount.class::isInstance)
             .map(mount -> mount.item().id())
             .collect(Collectors.toSet());
     MergeResult itemResult = new ItemMerge(states, selection).run();
-    DenyingPolicies denyingPolicies =
+    // An entity or group that an earlier run created must stay in the groups that restrict it.
+    DenyingPolicies denials =
         states.mode.revertsEarlierRun()
             ? DenyingPolicies.afterWrites(itemResult, states.now)
             : DenyingPolicies.NONE;
-    return join(Stream.of(
-            mountResult,
-            new SettingsMerge(states, selection).run(),
-            new QuotaMerge(states, selection, recoveredMountUuids).run(),
-            itemResult,
-            new SecretMerge(states, selection).run(),
-            join(
-                states.before.identities().keySet().stream()
-                    .map(prefix -> states.oldMountAtPrefix(prefix).orElseThrow())
-                    .map(mount ->
-                        IdentityMerge.merge(
-                                states,
-                                mount,
-                                selection,
-                                IdentityMergeOptions.UNDO,
-                                recoveredMountUuids,
-                                denyingPolicies)
-                            .mergeResult()))))
-        .withOneEntryPerDeletedNamespace();
+
+    List<MergeResult> results = new ArrayList<>(List.of(mountResult));
+    results.add(new SettingsMerge(states, selection).run());
+    results.add(new QuotaMerge(states, selection, recoveredUuids).run());
+    results.add(itemResult);
+    results.add(new SecretMerge(states, selection).run());
+    for (String prefix : states.before.identities().keySet()) {
+      MountState mount = states.oldMountAtPrefix(prefix).orElseThrow();
+      MergedIdentities identities =
+          IdentityMerge.merge(
+              states, mount, selection, IdentityMergeOptions.UNDO, recoveredUuids, denials);
+      results.add(identities.mergeResult());
+    }
+    return join(results.stream()).withOneEntryPerDeletedNamespace();
   }
 
+  /** Keeps only a deleted namespace's own entry, whose detail is the path that its items are in. */
   private MergeResult withOneEntryPerDeletedNamespace() {
     Set<FullPath> deletedNamespaces =
         unrevertedChanges.stream()
@@ -82,24 +79,23 @@ public record MergeResult(
    */
   public MergeResult withOutsideWindowEditsAsNotes(
       ThreeStates states, Map<FullPath, WriteTimes> writeTimes) {
-    return new MergeResult(
-        wantedWrites,
-        unrevertedChanges.stream()
-            .map(change -> {
-              WriteTimes times = writeTimes.getOrDefault(change.item().path(), WriteTimes.UNKNOWN);
-              return change.reason() == MergeSkipReason.EDITED_LATER
-                      && times.areOutsideWindow()
-                      && hasValue(states.after, change.item())
-                      && hasValue(states.now, change.item())
-                  ? new UnrevertedChange(
-                      change.item(),
-                      MergeSkipReason.EDITED_OUTSIDE,
-                      times.instants().stream()
-                          .map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString())
-                          .toList())
-                  : change;
-            })
-            .toList());
+    List<UnrevertedChange> changes = new ArrayList<>();
+    for (UnrevertedChange change : unrevertedChanges) {
+      ItemRef item = change.item();
+      WriteTimes times = writeTimes.getOrDefault(item.path(), WriteTimes.UNKNOWN);
+      boolean isEditedOutside =
+          change.reason() == MergeSkipReason.EDITED_LATER && times.areOutsideWindow();
+      if (isEditedOutside && hasValue(states.after, item) && hasValue(states.now, item)) {
+        List<String> details =
+            times.instants().stream()
+                .map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString())
+                .toList();
+        changes.add(new UnrevertedChange(item, MergeSkipReason.EDITED_OUTSIDE, details));
+      } else {
+        changes.add(change);
+      }
+    }
+    return new MergeResult(wantedWrites, List.copyOf(changes));
   }
 
   private static boolean hasValue(ClusterState state, ItemRef secret) {
@@ -146,6 +142,12 @@ public record MergeResult(
     return details.isEmpty()
         ? this
         : withUnreverted(List.of(new UnrevertedChange(item, reason, details)));
+  }
+
+  MergeResult withWriteSkipped(WantedWrite write, MergeSkipReason reason, String detail) {
+    List<WantedWrite> others = wantedWrites.stream().filter(each -> !each.equals(write)).toList();
+    return new MergeResult(others, unrevertedChanges)
+        .withUnrevertedIfAny(write.item(), reason, List.of(detail));
   }
 
   public MergeResult withUnreverted(List<UnrevertedChange> moreChanges) {

@@ -1,6 +1,6 @@
 package vaultsnapshot.recovery.merge;
 
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,9 +19,6 @@ public final class MountMerge {
   private final ThreeStates states;
   private final UndoSelection selection;
 
-  /** The planned moves of mounts back to their old paths, by mount UUID. */
-  private final Map<String, WantedWrite.Move> moves = new TreeMap<>();
-
   MountMerge(ThreeStates states, UndoSelection selection) {
     this.states = states;
     this.selection = selection;
@@ -37,24 +34,20 @@ public final class MountMerge {
   }
 
   MergeResult run() {
-    List<MergeResult> results = new ArrayList<>();
-    List<MountState> deletedMounts = new ArrayList<>();
-    for (MountState old : states.before.mounts().values()) {
-      boolean isGone =
-          states.after.mount(old.uuid()).isEmpty() && states.now.mount(old.uuid()).isEmpty();
-      if (old.mount().entry().isDefaultMount()) {
-        continue;
-      }
-      if (isGone && isSelected(old)) {
-        deletedMounts.add(old);
-      } else if (!isGone && isSelected(old)) {
-        results.add(queueMoveBackOrReport(old));
-      }
-    }
-    results.add(dropBlockedMoves());
-    moves.values().forEach(move -> results.add(MergeResult.ofWrite(move)));
-    deletedMounts.forEach(old -> results.add(revertDeletion(old)));
-    return MergeResult.join(results.stream());
+    List<MountState> mounts =
+        states.before.mounts().values().stream()
+            .filter(old -> !old.mount().entry().isDefaultMount() && isSelected(old))
+            .toList();
+
+    // The moves come first, because they decide which paths are free for the deleted mounts.
+    Stream<MergeResult> wantedMoves =
+        mounts.stream().filter(this::needsMoveBack).map(this::revertMove);
+    MergeResult moves = withoutBlockedMoves(MergeResult.join(wantedMoves));
+
+    Set<String> movingUuids = movesByUuid(moves).keySet();
+    Stream<MergeResult> recoveries =
+        mounts.stream().filter(this::isGone).map(old -> revertDeletion(old, movingUuids));
+    return MergeResult.join(Stream.concat(Stream.of(moves), recoveries));
   }
 
   /** Selecting an item also selects its mount if the incident deleted that mount. */
@@ -67,57 +60,71 @@ public final class MountMerge {
   }
 
   private ItemRef refOf(MountState old) {
-    return ItemRef.of(old.uuid(), old.path())
-        .withAlternativePath(states.after.mount(old.uuid()).map(MountState::path));
+    return ItemRef.of(old.uuid(), old.path()).withAlternativePath(pathIn(states.after, old));
   }
 
-  private MergeResult queueMoveBackOrReport(MountState old) {
+  private boolean isGone(MountState old) {
+    return states.after.mount(old.uuid()).isEmpty() && states.now.mount(old.uuid()).isEmpty();
+  }
+
+  private boolean needsMoveBack(MountState old) {
+    Optional<FullPath> after = pathIn(states.after, old);
+    boolean wasMoved = after.isPresent() && !after.get().equals(old.path());
+    boolean isPartlyRecovered = after.isEmpty() && isAtTemporaryPath(old);
+    boolean isBack = pathIn(states.now, old).equals(Optional.of(old.path()));
+    return (wasMoved || isPartlyRecovered) && !isBack;
+  }
+
+  private boolean isAtTemporaryPath(MountState old) {
+    return pathIn(states.now, old).equals(Optional.of(atTemporaryPath(old.mount()).path()));
+  }
+
+  private static Optional<FullPath> pathIn(ClusterState state, MountState old) {
+    return state.mount(old.uuid()).map(MountState::path);
+  }
+
+  private MergeResult revertMove(MountState old) {
     ItemRef item = refOf(old);
-    Optional<FullPath> after = states.after.mount(old.uuid()).map(MountState::path);
     Optional<MountState> now = states.now.mount(old.uuid());
-    Optional<FullPath> currentPath = now.map(MountState::path);
-    boolean isAtTemporaryPath =
-        currentPath.equals(Optional.of(atTemporaryPath(old.mount()).path()));
-    boolean wasMoved = after.filter(path -> !path.equals(old.path())).isPresent();
-    if ((!wasMoved && !(isAtTemporaryPath && after.isEmpty()))
-        || currentPath.equals(Optional.of(old.path()))) {
-      return MergeResult.NOTHING;
-    }
     if (now.isEmpty()) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER);
     }
-    if (!currentPath.equals(after) && !isAtTemporaryPath) {
+    boolean wasMovedLater = !pathIn(states.now, old).equals(pathIn(states.after, old));
+    if (wasMovedLater && !isAtTemporaryPath(old)) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.EDITED_LATER, "path");
     }
     if (!states.now.hasNamespaceOf(old)) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.NAMESPACE_DELETED);
     }
-    moves.put(old.uuid(), new WantedWrite.Move(item, now.get().mount(), old.mount()));
-    return MergeResult.NOTHING;
+    return MergeResult.ofWrite(new WantedWrite.Move(item, now.get().mount(), old.mount()));
   }
 
   /**
-   * Gives up each move whose target path is taken, and returns those conflicts. This repeats,
-   * because a mount that can't move keeps its current path, which may block another move.
+   * Turns each move whose target path is taken into a conflict, and sorts the others by UUID. It
+   * starts over after each conflict, because a mount that stays where it is may block another move.
    */
-  private MergeResult dropBlockedMoves() {
+  private MergeResult withoutBlockedMoves(MergeResult result) {
+    Map<String, WantedWrite.Move> moves = movesByUuid(result);
     for (WantedWrite.Move move : moves.values()) {
-      Optional<FullPath> blockingPath = findBlockingPath(move.original(), Optional.empty());
-      if (blockingPath.isPresent()) {
-        moves.remove(move.item().id());
-        return MergeResult.join(
-            Stream.of(
-                MergeResult.ofUnreverted(
-                    move.item(), MergeSkipReason.NAME_TAKEN, blockingPath.get().text()),
-                dropBlockedMoves()));
+      Optional<FullPath> blocker = findBlockingPath(move.original(), moves.keySet());
+      if (blocker.isPresent()) {
+        return withoutBlockedMoves(
+            result.withWriteSkipped(move, MergeSkipReason.NAME_TAKEN, blocker.get().text()));
       }
     }
-    return MergeResult.NOTHING;
+    return new MergeResult(List.copyOf(moves.values()), result.unrevertedChanges());
   }
 
-  private MergeResult revertDeletion(MountState old) {
+  private static Map<String, WantedWrite.Move> movesByUuid(MergeResult result) {
+    Map<String, WantedWrite.Move> moves = new TreeMap<>();
+    result.wantedWrites().forEach(move -> moves.put(move.item().id(), (WantedWrite.Move) move));
+    return moves;
+  }
+
+  private MergeResult revertDeletion(MountState old, Set<String> movingUuids) {
     ItemRef item = refOf(old);
-    if (old.mount().entry().isTainted()) {
+    boolean wasBeingDisabled = old.mount().entry().isTainted();
+    if (wasBeingDisabled) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.INCOMPLETE_ENGINE);
     }
     if (!states.now.hasNamespaceOf(old)) {
@@ -134,12 +141,14 @@ public final class MountMerge {
     if (successor.isPresent() && hasLaterWork(successor.get())) {
       return editedSuccessorConflict(item, old, successor.get());
     }
-    Optional<FullPath> blockingPath = findBlockingPath(old.mount(), successor);
+    Set<String> leavingUuids = new HashSet<>(movingUuids);
+    successor.map(MountState::uuid).ifPresent(leavingUuids::add);
+    Optional<FullPath> blockingPath = findBlockingPath(old.mount(), leavingUuids);
     if (blockingPath.isPresent()) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.NAME_TAKEN, blockingPath.get().text());
     }
     boolean waitsForMove =
-        mountsOverlapping(old.path()).anyMatch(other -> moves.containsKey(other.uuid()));
+        mountsOverlapping(old.path()).anyMatch(other -> movingUuids.contains(other.uuid()));
     return MergeResult.ofWrite(
         new WantedWrite.WholeMount(item, old.mount(), successor, waitsForMove));
   }
@@ -172,17 +181,13 @@ public final class MountMerge {
     return Set.of("kv", "generic").contains(state.mount().entry().type());
   }
 
-  /**
-   * Returns the path of a mount or namespace that will stay where it is, and that conflicts with
-   * the original mount's path.
-   */
-  private Optional<FullPath> findBlockingPath(
-      NamespacedMount original, Optional<MountState> successor) {
+  /** Returns the path of a mount or namespace that stays, and overlaps the original's path. */
+  private Optional<FullPath> findBlockingPath(NamespacedMount original, Set<String> leavingUuids) {
     Stream<FullPath> mounts =
         mountsOverlapping(original.path())
-            .filter(other -> !moves.containsKey(other.uuid()))
-            .filter(other -> !successor.equals(Optional.of(other)))
+            .filter(other -> !leavingUuids.contains(other.uuid()))
             .map(MountState::path);
+    // The namespaces that contain the mount always overlap its path, but aren't in its way.
     Stream<FullPath> namespaces =
         states.now.namespaces().values().stream()
             .filter(path -> !original.namespacePrefix().startsWith(path.text()))

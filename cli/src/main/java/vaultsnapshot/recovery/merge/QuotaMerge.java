@@ -20,8 +20,9 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  */
 final class QuotaMerge {
   /**
-   * The name of a synthetic field that holds the UUID of the quota's mount. It replaces the stored
-   * mount path in comparisons, so that moving the mount doesn't count as editing the quota.
+   * A synthetic field with the UUID of the quota's mount. It replaces the stored mount path in
+   * comparisons, so that moving the mount doesn't count as editing the quota. A conflict shows the
+   * field's name to the user, who knows the mount by its path.
    */
   private static final String MOUNT_UUID_FIELD = "path";
 
@@ -58,7 +59,7 @@ final class QuotaMerge {
       return missingMountResult(item, old, oldMount.get());
     }
 
-    // A quota's fields are merged as one unit, so the whole old quota is written.
+    // The whole old quota is written. The field merge below only decides whether that is safe.
     WantedWrite write =
         new WantedWrite.Quota(
             item, states.now.item(old.id()), old, oldMount.map(MountState::mount));
@@ -77,9 +78,9 @@ final class QuotaMerge {
   }
 
   /**
-   * Reports a quota whose old mount is gone. That is a conflict if the mount was disabled after the
-   * incident and the quota still exists, because the quota then keeps limiting whatever the
-   * incident pointed it at.
+   * Reports a quota whose old mount is gone. That is a conflict ({@code ENGINE_DISABLED}) if the
+   * mount was disabled after the incident and the quota still exists, because the quota then keeps
+   * limiting whatever the incident pointed it at. Otherwise the note is only informational.
    */
   private MergeResult missingMountResult(ItemRef item, StoredItem old, MountState oldMount) {
     boolean limitsAnotherMount =
@@ -144,6 +145,7 @@ final class QuotaMerge {
     if (oldMount.isEmpty() && storedMountPathOf(quota).equals(storedMountPathOf(old))) {
       return Optional.empty(); // The quota has no mount, or had an outdated path all along.
     }
+    // Only the current state has quota paths from the server.
     boolean isReportedByServer = state.quotaPaths().containsKey(quota.path());
     if (isReportedByServer) {
       return mountReportedByServer(quota);
@@ -177,9 +179,9 @@ final class QuotaMerge {
   }
 
   private Optional<MountState> mountReportedByServer(StoredItem quota) {
-    FullPath reportedPath = states.now.quotaPaths().getOrDefault(quota.path(), new FullPath(""));
+    FullPath reportedPath = states.now.quotaPaths().get(quota.path());
     return states.now.mountsNotBeingDisabled().stream()
-        .filter(mount -> mount.path().contains(reportedPath))
+        .filter(mount -> reportedPath != null && mount.path().contains(reportedPath))
         .findFirst();
   }
 

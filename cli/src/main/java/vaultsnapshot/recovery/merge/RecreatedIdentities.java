@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  *
  * <p>An exact copy has the original's name, policies, metadata, aliases and disabled flag, and no
  * membership that the original didn't have. Anything else with that name is a different entity or
- * group.
+ * group. The exception is a snapshot from another cluster, for which the name is enough.
  */
 final class RecreatedIdentities {
   private RecreatedIdentities() {}
@@ -68,7 +68,8 @@ final class RecreatedIdentities {
    */
   private static void dropThoseWithNewMemberships(
       Map<String, String> originalIdByRecreatedId, Set<Membership> before, Set<Membership> now) {
-    for (int previousCount = -1; previousCount != originalIdByRecreatedId.size(); ) {
+    int previousCount;
+    do {
       previousCount = originalIdByRecreatedId.size();
       for (Membership membership : now) {
         if (!before.contains(membership.withIds(originalIdByRecreatedId))) {
@@ -76,6 +77,6 @@ final class RecreatedIdentities {
           originalIdByRecreatedId.remove(membership.memberId());
         }
       }
-    }
+    } while (originalIdByRecreatedId.size() < previousCount);
   }
 }

@@ -3,6 +3,7 @@ package vaultsnapshot.recovery.merge;
 import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
@@ -44,22 +45,25 @@ final class SecretMerge {
     boolean wasSoftDeleted = !hasValue(old) && old.version() > 0;
     if (wasSoftDeleted && maybeAfter.isEmpty()) {
       // The secret was already soft-deleted before the incident. That may have been intended, so it
-      // isn't recovered.
+      // isn't recovered. If its whole mount was recovered, there is nothing left to report.
       return states.isMountRecovered(engine)
           ? MergeResult.NOTHING
           : MergeResult.ofUnreverted(item, MergeSkipReason.ALREADY_DELETED);
     }
     if (maybeAfter.isEmpty()) {
       return states.mergeInCurrentMount(
-          engine, item, current -> revertDeletion(item, current, old, now));
+          engine, item, mount -> revertDeletion(item, mount, old, now));
     }
 
     SecretState after = maybeAfter.get();
     MergeResult mergeResult = MergeResult.NOTHING;
     if (wasEdited(old, after)) {
-      mergeResult =
-          states.mergeInCurrentMount(
-              engine, item, current -> revertEdit(item, current, old, after, now));
+      Function<NamespacedMount, MergeResult> merge =
+          mount ->
+              now.isPresent()
+                  ? revertEdit(item, mount, old, after, now.get())
+                  : removedLater(item, old, after);
+      mergeResult = states.mergeInCurrentMount(engine, item, merge);
     }
     if (after.hasExpiredSince(old)) {
       mergeResult =
@@ -98,24 +102,23 @@ final class SecretMerge {
         : MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);
   }
 
-  private MergeResult revertEdit(
-      ItemRef item,
-      NamespacedMount engine,
-      SecretState old,
-      SecretState after,
-      Optional<SecretState> current) {
-    boolean hadNoValueBeforeRun = states.mode.revertsEarlierRun() && !hasValue(old);
-    if (current.isEmpty()) {
-      // Removing a secret that the run revived leaves nothing to revert.
-      boolean wasRevived = hadNoValueBeforeRun && hasValue(after);
-      return wasRevived
-          ? MergeResult.NOTHING
-          : MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER);
-    }
+  /** If somebody has since removed a secret that the run revived, nothing is left to revert. */
+  private MergeResult removedLater(ItemRef item, SecretState old, SecretState after) {
+    boolean wasRevived = hadNoValueBeforeRun(old) && hasValue(after);
+    return wasRevived
+        ? MergeResult.NOTHING
+        : MergeResult.ofUnreverted(item, MergeSkipReason.DELETED_LATER);
+  }
 
-    SecretState now = current.get();
+  private boolean hadNoValueBeforeRun(SecretState old) {
+    return states.mode.revertsEarlierRun() && !hasValue(old);
+  }
+
+  /** Checks for the two special conflicts first, because they override any write of the value. */
+  private MergeResult revertEdit(
+      ItemRef item, NamespacedMount engine, SecretState old, SecretState after, SecretState now) {
     FieldMerge.Result result = mergeEditedFields(old, after, now);
-    if (hadNoValueBeforeRun && !result.conflicts().isEmpty()) {
+    if (hadNoValueBeforeRun(old) && !result.conflicts().isEmpty()) {
       // The advice for an ordinary conflict is another undo. That wouldn't help here, because undo
       // counts a revived secret as added, and keeps it.
       MergeResult mergeResult =
@@ -126,7 +129,7 @@ final class SecretMerge {
           item, MergeSkipReason.METADATA_EDITED_AFTER_RUN, result.conflicts());
     }
 
-    // Somebody destroyed the old value after the incident, so it must not come back.
+    // Somebody destroyed the old value after the incident, so it must not be recovered.
     String oldVersion = Long.toString(old.version());
     boolean wasDestroyedLater =
         now.destroyedVersions().contains(oldVersion)
@@ -137,9 +140,10 @@ final class SecretMerge {
 
     if (wasScheduledForDeletion(old, after) && hasSameCurrentVersion(after, now)) {
       // Even an unchanged value is written, because only a new version has no deletion time.
+      JsonObject settings = withoutValue(result.fields());
       WantedWrite newVersion =
           new WantedWrite.KvSecret(
-              item, engine, current, old, /* revertsValue= */ true, withoutValue(result.fields()));
+              item, engine, Optional.of(now), old, /* revertsValue= */ true, settings);
       return MergeResult.ofFields(item, result.withForcedWrite(), () -> newVersion);
     }
     return MergeResult.ofFields(item, result, () -> wantedWrite(item, engine, old, now, result));
@@ -150,11 +154,11 @@ final class SecretMerge {
       // Merge only the metadata: an added value is kept, and an expired one isn't brought back.
       return mergeFields(withoutValue(old.fields()), withoutValue(after.fields()), now);
     }
-    boolean hasVersionFromRunExpired =
+    boolean hasRunsValueExpired =
         states.mode.revertsEarlierRun()
             && after.version() != old.version()
             && now.hasExpiredSince(after);
-    if (hasVersionFromRunExpired) {
+    if (hasRunsValueExpired) {
       // Nobody deleted the value, so merge as if the run had left none. That avoids a conflict.
       return mergeFields(old.fields(), withoutValue(after.fields()), now);
     }

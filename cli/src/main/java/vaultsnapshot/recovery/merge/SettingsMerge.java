@@ -34,6 +34,8 @@ final class SettingsMerge {
   }
 
   MergeResult run() {
+    // The special items are all but the tune settings. Each is taken from the earliest state with
+    // it.
     Map<String, ItemPart> specialItems = new TreeMap<>(states.after.specialItems());
     specialItems.putAll(states.before.specialItems());
     return MergeResult.join(
@@ -65,19 +67,18 @@ final class SettingsMerge {
     JsonObject now = tuningOf(current.get());
     // Leave the KV version out of the merge. A KV mount can't be downgraded, and an upgrade mustn't
     // block reverting the mount's other settings.
-    FieldRules.copyFields(List.of(KV_VERSION_FIELD), now, before);
-    FieldRules.copyFields(List.of(KV_VERSION_FIELD), now, after);
-    MergeResult mergeResult =
-        mergeFields(item, ItemTable.TUNING, current.get(), before, after, now);
-    return old.mount()
-            .entry()
-            .typeAndVersion()
-            .equals(mountAfter.get().mount().entry().typeAndVersion())
-        ? mergeResult
-        : MergeResult.join(
-            Stream.of(mergeResult, MergeResult.ofUnreverted(item, MergeSkipReason.KV_UPGRADED)));
+    FieldRules.copyFields(List.of(KV_VERSION_FIELD), /* source= */ now, /* target= */ before);
+    FieldRules.copyFields(List.of(KV_VERSION_FIELD), /* source= */ now, /* target= */ after);
+    MergeResult result = mergeFields(item, ItemTable.TUNING, current.get(), before, after, now);
+    String typeAfter = mountAfter.get().mount().entry().typeAndVersion();
+    if (old.mount().entry().typeAndVersion().equals(typeAfter)) {
+      return result;
+    }
+    return MergeResult.join(
+        Stream.of(result, MergeResult.ofUnreverted(item, MergeSkipReason.KV_UPGRADED)));
   }
 
+  /** Adds the header that Vault 2.0 adds, so that an upgrade doesn't count as an edit. */
   private static JsonObject tuningOf(NamespacedMount mount) {
     return ItemTable.TUNING
         .fieldRules()
@@ -87,11 +88,10 @@ final class SettingsMerge {
   private MergeResult mergeSpecialItem(ItemPart specialItem) {
     ItemRef item = ItemRef.of(specialItem);
     RecordType type = specialItem.type();
-    Optional<MountState> mount =
-        states.oldMountAtPrefix(
-            type.form() == RecordFormat.AUTOPILOT
-                ? "sys/"
-                : specialItem.parsedKey().mountStoragePrefix());
+    // Autopilot's record is outside all mounts, but its API is in sys/.
+    boolean isAutopilot = type.form() == RecordFormat.AUTOPILOT;
+    String prefix = isAutopilot ? "sys/" : specialItem.parsedKey().mountStoragePrefix();
+    Optional<MountState> mount = states.oldMountAtPrefix(prefix);
     boolean isSelected =
         mount
             .map(old -> states.isSelected(selection, old, item))
@@ -102,7 +102,8 @@ final class SettingsMerge {
     if (!isSelected || isSame(type, before, after) || isSame(type, before, now)) {
       return MergeResult.NOTHING;
     }
-    if (type.form().hasDefaults() && mount.isPresent()) {
+    boolean isRevertible = type.form().hasDefaults() && mount.isPresent();
+    if (isRevertible) {
       return states.mergeInCurrentMount(
           mount.get(),
           item,
@@ -110,7 +111,7 @@ final class SettingsMerge {
               mergeFields(item, type, current, fieldsOf(before), fieldsOf(after), fieldsOf(now)));
     }
     if (before.isEmpty()) {
-      return MergeResult.NOTHING;
+      return MergeResult.NOTHING; // What the incident added is kept.
     }
     return switch (type.form()) {
       case AUDIT_DEVICES -> MergeResult.ofUnreverted(item, MergeSkipReason.AUDIT_DEVICE);
@@ -139,7 +140,8 @@ final class SettingsMerge {
       JsonObject before,
       JsonObject after,
       JsonObject now) {
-    FieldMerge.Result result = FieldMerge.merge(type.fieldRules(), before, after, now, false);
+    FieldMerge.Result result =
+        FieldMerge.merge(type.fieldRules(), before, after, now, /* revertsCredentials= */ false);
     return MergeResult.ofFields(
         item, result, () -> new WantedWrite.Settings(item, type, mount, now, result.fields()));
   }

@@ -7,7 +7,7 @@ import java.util.function.Function;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
-/** The three states that are merged: before the incident, after it, and now. */
+/** The inputs of the merge: the states before the incident ("old"), after it, and now. */
 public final class ThreeStates {
   public final ClusterState before;
   public final ClusterState after;
@@ -38,6 +38,7 @@ public final class ThreeStates {
     return after.mount(old.uuid()).isEmpty() && now.mount(old.uuid()).isPresent();
   }
 
+  /** An item is also selected through its mount, if the incident deleted that mount. */
   boolean isSelected(UndoSelection selection, MountState old, ItemRef item) {
     return after.mount(old.uuid()).isEmpty()
         ? selection.wantsItemOfDeletedMount(old.path(), item)
@@ -52,28 +53,30 @@ public final class ThreeStates {
   MergeResult mergeInCurrentMount(
       MountState old, ItemRef item, Function<NamespacedMount, MergeResult> merge) {
     Optional<MountState> current = now.mount(old.uuid());
-    if (current.isPresent() && current.get().storagePrefix().equals(old.storagePrefix())) {
+    Optional<MountState> mountAfter = after.mount(old.uuid());
+    // A mount that moves to another namespace keeps its UUID, but gets another storage prefix.
+    boolean hadLeftNamespace = mountAfter.isPresent() && !hasSamePrefix(mountAfter.get(), old);
+    if (current.isPresent() && hasSamePrefix(current.get(), old)) {
       MergeResult merged = merge.apply(current.get().mount());
-      boolean hadOtherStoragePrefix =
-          after
-              .mount(old.uuid())
-              .filter(after -> !after.storagePrefix().equals(old.storagePrefix()))
-              .isPresent();
-      return hadOtherStoragePrefix && !merged.isDone()
+      // If the mount had left, the item's state after the incident is unknown. A remaining
+      // difference could then be a later edit.
+      return hadLeftNamespace && !merged.isDone()
           ? MergeResult.ofUnreverted(item, MergeSkipReason.NOT_COMPARED)
           : merged;
     }
+
     if (!now.hasNamespaceOf(old)) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.NAMESPACE_DELETED);
     }
-    if (after
-        .mount(old.uuid())
-        .filter(after -> after.storagePrefix().equals(old.storagePrefix()))
-        .isEmpty()) {
+    if (mountAfter.isEmpty() || hadLeftNamespace) {
       return MergeResult.NOTHING; // The item is recovered with its mount.
     }
     MergeSkipReason reason =
         current.isEmpty() ? MergeSkipReason.ENGINE_DISABLED : MergeSkipReason.ENGINE_ELSEWHERE;
     return MergeResult.ofUnreverted(item, reason, old.path().text());
+  }
+
+  private static boolean hasSamePrefix(MountState one, MountState other) {
+    return one.storagePrefix().equals(other.storagePrefix());
   }
 }

@@ -23,9 +23,10 @@ final class TransitVersions {
    * @param oldestVersionNow the oldest version that the key still has in the running cluster
    */
   static boolean hasLostAny(StoredItem before, StoredItem after, long oldestVersionNow) {
-    return Math.min(oldestStoredVersion(after), oldestVersionNow) > oldestStoredVersion(before)
-        || Math.min(versionField(after, MIN_DECRYPTION_FIELD), oldestVersionNow)
-            > versionField(before, MIN_DECRYPTION_FIELD);
+    long trimmedBelow = Math.min(oldestStoredVersion(after), oldestVersionNow);
+    long disabledBelow = Math.min(versionField(after, MIN_DECRYPTION_FIELD), oldestVersionNow);
+    return trimmedBelow > oldestStoredVersion(before)
+        || disabledBelow > versionField(before, MIN_DECRYPTION_FIELD);
   }
 
   /** If the key had an {@code auto_rotate_period}, all its rotations count as automatic. */
@@ -46,6 +47,7 @@ final class TransitVersions {
     return key.withFields(fields);
   }
 
+  /** Versions start at 1, and Vault stores 0 for a limit that isn't set. */
   private static long versionField(StoredItem key, String field) {
     return Math.max(1, Json.wholeNumber(key.fields(), field).orElse(1L));
   }

@@ -42,9 +42,9 @@ public record CurrentCluster(
 
   /**
    * Returns whether a pause that is needed anyway should also write the given snapshot's policies,
-   * entities and groups, so that all access changes at once. This requires that the snapshot is
-   * from the same server version as the cluster. Otherwise policies go through the API, which
-   * validates them, and the writes that attach them must wait for that.
+   * entities and groups, so that they take effect together. This requires that the snapshot is from
+   * the same server version as the cluster. Otherwise policies go through the API, which validates
+   * them, and the writes that attach them must wait for that.
    */
   public boolean canWriteAccessItemsInPause(OpenSnapshot olderSnapshot) throws IOException {
     return ServerVersion.of(olderSnapshot).equals(ServerVersion.of(snapshot()));

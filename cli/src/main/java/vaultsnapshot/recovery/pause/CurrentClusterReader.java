@@ -20,8 +20,9 @@ import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 import vaultsnapshot.vault.DataApi;
 
 /**
- * Takes a snapshot of the running cluster when a plan first needs one, and reuses it until this
- * reader is closed or told to forget it.
+ * Takes a snapshot of the running cluster when a plan first needs one, and returns the same one
+ * until {@link #discardSnapshot}. After {@link #deleteSnapshotFile} or {@link #close}, it is still
+ * returned, but its records can't be read.
  */
 public final class CurrentClusterReader implements Task<CurrentCluster>, AutoCloseable {
   private final ClusterConnection connection;
@@ -36,15 +37,15 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
 
   @Override
   public CurrentCluster run() throws IOException, InterruptedException {
-    return read(true);
+    return read(/* checksPausePermission= */ true);
   }
 
   /**
-   * Returns the running cluster with a fresh snapshot. Unlike {@link #run}, it doesn't check that
-   * the token is able to pause clients.
+   * Like {@link #run}, but doesn't check that the token can pause clients. Only the call that takes
+   * the snapshot checks anything, so a later {@code run} doesn't either.
    */
   public CurrentCluster readWithoutTokenCheck() throws IOException, InterruptedException {
-    return read(false);
+    return read(/* checksPausePermission= */ false);
   }
 
   private CurrentCluster read(boolean checksPausePermission)
@@ -53,10 +54,9 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
       return cluster.get();
     }
     VaultSession session = connection.logIn();
-    PermissionCheck check =
-        new PermissionCheck(
-            session,
-            checksPausePermission ? RequiredCapabilities.PAUSE : RequiredCapabilities.UNDO);
+    RequiredCapabilities required =
+        checksPausePermission ? RequiredCapabilities.PAUSE : RequiredCapabilities.UNDO;
+    PermissionCheck check = new PermissionCheck(session, required);
     TargetCluster target = check.runExplainingDenial(() -> TargetCluster.read(session));
     RateLimits limits = check.runExplainingDenial(() -> RateLimits.read(DataApi.of(session, "")));
     if (checksPausePermission) {
@@ -68,7 +68,9 @@ public final class CurrentClusterReader implements Task<CurrentCluster>, AutoClo
     UnpackedArchive archive = connection.takeSnapshot(session, file.get());
     raftIndex = archive.raftIndex();
     Duration downloadTime = Duration.between(start, connection.clock().instant());
-    OpenSnapshot decryptedSnapshot = connection.decrypt(() -> archive.startPass(_ -> {}, () -> {}));
+    OpenSnapshot decryptedSnapshot =
+        connection.decrypt(
+            () -> archive.startPass(/* onPosition= */ _ -> {}, /* onClose= */ () -> {}));
     SnapshotMounts mounts = mountsWithDamageHidden(decryptedSnapshot);
     cluster =
         Optional.of(

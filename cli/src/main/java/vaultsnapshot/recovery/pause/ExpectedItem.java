@@ -57,7 +57,7 @@ public record ExpectedItem(String reportedPath, String apiPath, boolean wasMissi
     SnapshotMounts oldMounts = new SnapshotMounts(older);
     for (NamespacedMount mount : content.mounts()) {
       for (String path : sampleApiPaths(oldMounts, mount, content.omittedStorageKeys())) {
-        expectedItems.add(new ExpectedItem(mount.pathText(), path, false));
+        expectedItems.add(new ExpectedItem(mount.pathText(), path, /* wasMissing= */ false));
       }
     }
     return expectedItems;

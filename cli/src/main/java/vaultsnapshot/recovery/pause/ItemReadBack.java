@@ -94,7 +94,7 @@ public final class ItemReadBack {
     if (response.status() == 400 || response.status() == 500) {
       return Optional.of(
           "%s was written to Vault's storage, but the server can't read it: %s"
-              .formatted(path, response.toException("").getMessage()));
+              .formatted(path, response.toException(/* hint= */ "").getMessage()));
     }
     return hashOfData(response)
         .filter(hash -> hash.equals(responseHashesBeforePause.get(path)))

@@ -91,6 +91,7 @@ public record LibraryAccounts(PauseContent pauseContent, SnapshotMounts clusterM
   }
 
   private static List<String> accountsAfterPause(PauseItem item) throws IOException {
+    // The first change is that of the item's main record.
     Optional<byte[]> storedRecord =
         item.recordChanges().stream().findFirst().flatMap(RecordChange::after);
     return storedRecord.isEmpty()

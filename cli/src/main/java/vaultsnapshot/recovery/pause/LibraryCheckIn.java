@@ -29,7 +29,7 @@ public final class LibraryCheckIn {
   public static Optional<String> run(DataApi api, String engine, String library)
       throws InterruptedException {
     String path = engine + "library/manage/" + library + "/check-in";
-    List<String> accounts = List.of("ACCOUNTS");
+    List<String> accounts = List.of("ACCOUNTS"); // The advice's placeholder, if the read fails.
     try {
       accounts = readAccountsAwaitingCheckIn(api, engine, library);
       if (!accounts.isEmpty()) {

@@ -30,7 +30,9 @@ public record PauseActivity(
     List<String> enginesWithExpiries) {
   static final PauseActivity NONE = new PauseActivity(0, List.of(), List.of(), List.of());
 
+  /** Matches the operation and the mount in a name such as {@code route.update.auth-userpass-}. */
   private static final Pattern ROUTE_METRIC_PATTERN = Pattern.compile("(?s)route[.]([^.]+)[.](.+)");
+
   private static final Set<String> WRITE_OPERATIONS = Set.of("create", "update", "patch", "delete");
 
   private static final Set<String> TYPES_WITHOUT_LEASES =

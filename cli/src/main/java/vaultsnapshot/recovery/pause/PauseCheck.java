@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.VaultException;
 import vaultsnapshot.recovery.cluster.PollingClock;
 import vaultsnapshot.recovery.cluster.StandbyCheck;
+import vaultsnapshot.recovery.cluster.StandbyCheck.ExpectedValue;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
@@ -36,7 +38,8 @@ public record PauseCheck(
     List<StandbyCheck.StandbyProblem> standbyProblems) {
   /**
    * Finishes the recovery after the restore: unlocks users, rotates static roles, and makes
-   * standbys reload what has changed. It then verifies each item, mount and node.
+   * standbys reload what has changed. It then reads the items back. The standbys are checked last,
+   * for the values that all earlier steps expect.
    */
   public static PauseCheck finishAndVerify(
       VaultSession sessionBeforePause, PausePlan plan, ItemReadBack readBack)
@@ -45,16 +48,17 @@ public record PauseCheck(
         sessionBeforePause.withNode(
             sessionBeforePause.vault().findActiveNode(plan.target().addresses()));
     Map<String, List<String>> problems = new LinkedHashMap<>();
-    Set<StandbyCheck.ExpectedValue> expectedValues = new LinkedHashSet<>();
+    Set<ExpectedValue> expectedValues = new LinkedHashSet<>();
     for (PauseItem policy : plan.items().stream().filter(PauseItem::isPolicy).toList()) {
       refreshPolicyOnStandbys(DataApi.of(cluster, policy.mount().namespace()), policy)
           .ifPresent(expectedValues::add);
     }
-    // Unlock users before the mounts are tuned below. Tuning a recovered mount can make an OpenBao
-    // standby reload everything, and the standby then keeps any lockouts that it finds.
+    // Finishing an item unlocks it, and finishing a mount tunes it. Items come first, because
+    // tuning
+    // can make an OpenBao standby reload everything, and it then keeps any lockouts that it finds.
     for (PauseItem item : plan.items()) {
       problems.put(item.path(), item.finishRecovery(DataApi.of(cluster, item.mount().namespace())));
-      expectedValues.add(StandbyCheck.ExpectedValue.of(item.mount()));
+      expectedValues.add(ExpectedValue.of(item.mount()));
     }
     // Handle the mounts that were moved aside first: a standby must learn that their old paths are
     // free before it can load the recovered mounts there.
@@ -65,13 +69,13 @@ public record PauseCheck(
       if (!mountProblems.isEmpty()) {
         problems.put(mount.pathText(), mountProblems);
       }
-      expectedValues.add(StandbyCheck.ExpectedValue.of(mount));
+      expectedValues.add(ExpectedValue.of(mount));
     }
     for (NamespacedMount mount : plan.mounts()) {
       problems.put(
           mount.pathText(),
           RestoredMountCheck.finishRecovery(DataApi.of(cluster, mount.namespace()), mount.entry()));
-      expectedValues.add(StandbyCheck.ExpectedValue.of(mount));
+      expectedValues.add(ExpectedValue.of(mount));
     }
 
     ItemReadBack.Result readBackResult = readBack.verifyAfterRestore(cluster);
@@ -85,7 +89,9 @@ public record PauseCheck(
       }
     }
     if (plan.standbysServeReads()) {
-      expectedValues.addAll(refreshIdentitiesOnStandbys(cluster, plan.items()));
+      Predicate<Identity> isEntity = Identity::isEntity;
+      expectedValues.addAll(refreshIdentitiesOnStandbys(cluster, plan.items(), isEntity));
+      expectedValues.addAll(refreshIdentitiesOnStandbys(cluster, plan.items(), isEntity.negate()));
     }
     return new PauseCheck(
         problems,
@@ -98,22 +104,20 @@ public record PauseCheck(
    * Sends a write without changes for each recovered entity and group, because OpenBao standbys
    * reload them only when they are written. Returns what the standbys should show afterwards.
    */
-  private static List<StandbyCheck.ExpectedValue> refreshIdentitiesOnStandbys(
-      VaultSession cluster, List<PauseItem> items) throws IOException, InterruptedException {
-    List<StandbyCheck.ExpectedValue> expectedValues = new ArrayList<>();
-    for (boolean isEntityPass : List.of(true, false)) {
-      for (PauseItem item : items) {
-        for (IdentityChange change : item.identityChanges()) {
-          Optional<Identity> identity =
-              change.after().filter(after -> after.isEntity() == isEntityPass);
-          if (identity.isPresent()) {
-            String path = item.mount().entry().path() + identity.get().idPath();
-            JsonObject noOpBody = isEntityPass ? Json.of() : Json.of("type", identity.get().type());
-            writeIgnoringVaultError(
-                () -> DataApi.of(cluster, item.mount().namespace()).write(path, noOpBody));
-            expectedValues.add(
-                new StandbyCheck.ExpectedValue(item.mount().namespace(), path, "id", change.id()));
-          }
+  private static List<ExpectedValue> refreshIdentitiesOnStandbys(
+      VaultSession cluster, List<PauseItem> items, Predicate<Identity> isWanted)
+      throws IOException, InterruptedException {
+    List<ExpectedValue> expectedValues = new ArrayList<>();
+    for (PauseItem item : items) {
+      DataApi api = DataApi.of(cluster, item.mount().namespace());
+      for (IdentityChange change : item.identityChanges()) {
+        Optional<Identity> identity = change.after().filter(isWanted);
+        if (identity.isPresent()) {
+          String path = item.mount().entry().path() + identity.get().idPath();
+          JsonObject noOpBody =
+              identity.get().isEntity() ? Json.of() : Json.of("type", identity.get().type());
+          writeIgnoringVaultError(() -> api.write(path, noOpBody));
+          expectedValues.add(new ExpectedValue(item.mount().namespace(), path, "id", change.id()));
         }
       }
     }
@@ -125,8 +129,8 @@ public record PauseCheck(
    * show afterwards. OpenBao standbys enforce the previous text until such a write, which also puts
    * the policy into Vault's audit log.
    */
-  private static Optional<StandbyCheck.ExpectedValue> refreshPolicyOnStandbys(
-      DataApi api, PauseItem item) throws IOException, InterruptedException {
+  private static Optional<ExpectedValue> refreshPolicyOnStandbys(DataApi api, PauseItem item)
+      throws IOException, InterruptedException {
     String path = item.relativeKey().replaceFirst("^policy/", PolicyName.API_PREFIX);
     Optional<String> text =
         Json.text(
@@ -140,8 +144,7 @@ public record PauseCheck(
         api.write(path, livePolicy);
       }
     });
-    return text.map(
-        policyText -> new StandbyCheck.ExpectedValue(api.namespace(), path, "policy", policyText));
+    return text.map(policyText -> new ExpectedValue(api.namespace(), path, "policy", policyText));
   }
 
   private static void writeIgnoringVaultError(IoRunnable write)

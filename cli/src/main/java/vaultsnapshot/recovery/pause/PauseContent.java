@@ -95,6 +95,7 @@ public record PauseContent(
         mounts, omittedStorageKeys, movedAsidePaths, allChanges, identityChanges());
   }
 
+  /** The items' changes come last, so that they win. */
   List<RecordChange> recordChanges() {
     return Stream.concat(
             dependentChanges.stream(),

@@ -147,8 +147,9 @@ public record PauseItem(
             : Optional.empty();
       }
       if (lockedUsers.isPresent()) {
-        JsonObject redactedFields = Json.of("login", lockoutName.get().value());
-        api.write(endpoint + lockoutName.get().value(), redactedFields, redactedFields);
+        // Passing the name as secret data redacts it from error messages.
+        JsonObject body = Json.of("login", lockoutName.get().value());
+        api.write(endpoint + lockoutName.get().value(), body, /* data= */ body);
       }
       return Optional.empty();
     } catch (VaultException failure) {

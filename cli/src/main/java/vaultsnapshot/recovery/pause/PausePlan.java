@@ -88,8 +88,8 @@ public record PausePlan(
   }
 
   /**
-   * Returns the version whose format the recovered records have. From a newer version than the
-   * cluster's, {@link SnapshotMerge} accepts only records in the cluster's own format.
+   * Returns the version whose format the recovered records have. That is never newer than the
+   * cluster's, because {@link SnapshotMerge} refuses records in a newer format.
    */
   private static ServerVersion versionOfMergedRecords(CurrentCluster cluster, OpenSnapshot older)
       throws IOException {

@@ -18,12 +18,9 @@ import vaultsnapshot.recovery.cluster.WriteCounters;
  * When a pause begins and how long it lasts, based on upcoming lease expiries and password
  * rotations. All times use the server's clock.
  *
- * @param downloadTime how long the cluster needed to send its snapshot during planning
- * @param quotaCount the number of rate limit quotas that the cluster has before the pause
- * @param countersProblem why the request counters of {@code sys/metrics} are unusable, or empty if
- *     they work or weren't tested. They are tested only if leases may expire during the pause
- * @param mayLoseWrites whether the last attempt restores the snapshot even if that loses clients'
- *     writes
+ * <p>An attempt is aborted if the cluster writes during it. The Raft index shows harmless lease
+ * expiries as writes too, while the request counters of {@code sys/metrics} can tell them apart.
+ * But those cover only whole intervals, so an attempt that uses them waits for intervals to end.
  */
 public record PauseSchedule(
     Instant plannedAt,
@@ -83,16 +80,17 @@ public record PauseSchedule(
     Instant now = serverClock.clock().instant();
     Duration downloadTime = cluster.downloadTime();
     int quotaCount = cluster.rateLimits().quotasByPath().size();
-    PauseSchedule provisionalSchedule =
+    boolean mayLoseWrites = false;
+    Optional<WriteCounters.UnusableReason> problem = Optional.empty();
+    PauseSchedule untested =
         new PauseSchedule(
-            now, downloadTime, network, quotaCount, expiries, rotations, Optional.empty(), false);
-    if (!provisionalSchedule.expectsExpiries()) {
-      return provisionalSchedule;
+            now, downloadTime, network, quotaCount, expiries, rotations, problem, mayLoseWrites);
+    if (!untested.expectsExpiries()) {
+      return untested;
     }
-    Optional<WriteCounters.UnusableReason> problem =
-        WriteCounters.findUnusableReason(pinnedSession, serverClock);
+    problem = WriteCounters.findUnusableReason(pinnedSession, serverClock);
     return new PauseSchedule(
-        now, downloadTime, network, quotaCount, expiries, rotations, problem, false);
+        now, downloadTime, network, quotaCount, expiries, rotations, problem, mayLoseWrites);
   }
 
   PauseSchedule withLostWritesAllowed() {
@@ -134,6 +132,10 @@ public record PauseSchedule(
     return wouldAbortEveryAttempt() ? 1 : MAX_ATTEMPTS;
   }
 
+  private boolean plansToUseCounters() {
+    return expectsExpiries() && canUseCounters();
+  }
+
   /**
    * Returns whether an attempt uses the counters of {@code sys/metrics} to tell lease expiries from
    * other writes. That takes longer, so if no expiry is expected, only the last attempt uses them,
@@ -166,7 +168,7 @@ public record PauseSchedule(
         RELOAD_TIME
             .plus(transferTime())
             .plus(network.timeForRoundTrips(REQUESTS_PER_STAGE + 2 * quotaCount));
-    return expectsExpiries() && canUseCounters()
+    return plansToUseCounters()
         ? length.plus(leadTime()).plus(metricsWaitTime())
         : length.plus(network.timeForRoundTrips(quotaCount));
   }
@@ -176,7 +178,7 @@ public record PauseSchedule(
    * it waits for the current metrics interval to end.
    */
   Duration metricsWaitTime() {
-    return expectsExpiries() && canUseCounters() ? MetricsInterval.LENGTH : Duration.ZERO;
+    return plansToUseCounters() ? MetricsInterval.LENGTH : Duration.ZERO;
   }
 
   /**
@@ -219,12 +221,13 @@ public record PauseSchedule(
 
   /** Using the counters lengthens the period without rotations by up to two metrics intervals. */
   private Duration rotationFreeTime() {
-    return expectsExpiries() && canUseCounters()
+    return plansToUseCounters()
         ? quietTime().plus(MetricsInterval.LENGTH.multipliedBy(2))
         : quietTime();
   }
 
   private Stream<BusyTime> rotationTimes(Instant now) {
+    // The latest gap starts one length after the limit, and ends another length later.
     Instant end = now.plus(MAX_POSTPONEMENT).plus(rotationFreeTime().multipliedBy(2));
     return rotations.stream().flatMap(rotation -> rotation.busyTimesUntil(end));
   }

@@ -103,11 +103,11 @@ public final class PausedRestore {
   public record Options(String user, Path backup, Path temporaryDirectory) {}
 
   public PausedRestore(
-      VaultSession cluster, PausePlan plan, PauseListener listener, PollingClock polling) {
-    this.anyNodeSession = cluster;
+      VaultSession session, PausePlan plan, PauseListener listener, PollingClock localClock) {
+    this.anyNodeSession = session;
     this.plan = plan;
     this.listener = listener;
-    this.localClock = polling;
+    this.localClock = localClock;
   }
 
   /** Runs the pause once. The pause is always ended, unless no node can be reached. */
@@ -136,7 +136,8 @@ public final class PausedRestore {
     String owner = "%s (token '%s')".formatted(options.user(), tokenName);
     ClientPause pause = ClientPause.of(plan.cluster().rateLimits(), owner, pausedAt);
     Runnable reportProgress = () -> listener.onPausedFor(Duration.between(pausedAt, localNow()));
-    PollingClock polling =
+    // This is the server's clock, except that each wait also reports progress.
+    PollingClock pauseClock =
         new PollingClock(
             serverClock.clock(),
             duration -> {
@@ -152,13 +153,13 @@ public final class PausedRestore {
       // From here on, don't wait and retry when a request is rate limited. The quota that refuses
       // it is the pause's own, so waiting wouldn't help.
       VaultSession session = pinnedSession.withRateLimitWait(RateLimitWait.none());
-      restoreWithRetries(session, pause, guard, options, polling, reportProgress);
+      restoreWithRetries(session, pause, guard, options, pauseClock, reportProgress);
     } catch (ClosedByInterruptException | InterruptedIOException interrupted) {
       failure = Optional.of(new InterruptedException());
     } catch (IOException | InterruptedException | RuntimeException restoreFailure) {
       failure = Optional.of(restoreFailure);
     }
-    PauseState pauseState = endPause(pause, failure, polling);
+    PauseState pauseState = endPause(pause, failure, pauseClock);
     Duration length = Duration.between(pausedAt, localNow());
     return new PauseResult(effect, failure, pauseState, length, activity);
   }
@@ -211,7 +212,7 @@ public final class PausedRestore {
       localClock.sleeper().sleep(Duration.between(now, start));
       recheckCluster(pinnedSession);
     }
-    if (plan.schedule().usesCounters(1, start)) {
+    if (plan.schedule().usesCounters(/* attempt= */ 1, start)) {
       // Requests can only be counted from the start of a metrics interval. Wait until just before
       // the next one now, while clients aren't blocked yet.
       serverClock = ServerClock.measure(pinnedSession, localClock);
@@ -240,12 +241,13 @@ public final class PausedRestore {
     }
   }
 
+  /** Sets {@code effect} and {@code activity}, which the result needs even if this throws. */
   private void restoreWithRetries(
       VaultSession cluster,
       ClientPause pause,
       AutopilotTickGuard guard,
       Options options,
-      PollingClock serverClock,
+      PollingClock pauseClock,
       Runnable reportProgress)
       throws IOException, InterruptedException {
     PauseSchedule schedule = plan.schedule();
@@ -253,17 +255,17 @@ public final class PausedRestore {
       if (attempt > 1) {
         listener.onStage(RestoreStage.RETRYING_PAUSE);
       }
-      new InFlightRequests(cluster, serverClock).awaitCompletion(listener::onWaitingForRequests);
+      new InFlightRequests(cluster, pauseClock).awaitCompletion(listener::onWaitingForRequests);
       boolean mayLoseWrites = schedule.mayLoseWrites() && attempt == schedule.maxAttempts();
       // Each attempt needs a new Restore, with a new cubbyhole marker. A restore is detected by its
       // marker disappearing, and this attempt's snapshot contains the previous attempt's marker.
       Restore restore =
-          new Restore(cluster, plan.target(), schedule.network(), listener::onStage, serverClock);
+          new Restore(cluster, plan.target(), schedule.network(), listener::onStage, pauseClock);
       try (StagedFile mergedFile = StagedFile.createIn(options.temporaryDirectory());
           LateWriteCheck lateWrites =
               new LateWriteCheck(
-                  cluster, serverClock, guard, schedule.network(), plan.cluster().mounts().all())) {
-        if (schedule.usesCounters(attempt, serverClock.clock().instant())) {
+                  cluster, pauseClock, guard, schedule.network(), plan.cluster().mounts().all())) {
+        if (schedule.usesCounters(attempt, pauseClock.clock().instant())) {
           lateWrites.startCounting();
         }
         LateWriteCheck.Baseline baseline =
@@ -274,7 +276,7 @@ public final class PausedRestore {
         restore.apply(
             () -> new ProgressInputStream(mergedFile.open(), _ -> reportProgress.run()),
             mergedFile.sizeBytes(),
-            false,
+            /* force= */ false,
             beforeLastBytes);
         restore.requireActiveNodeIfSelfSealed();
         return;
@@ -339,7 +341,7 @@ public final class PausedRestore {
 
   /** Ends the pause, and keeps retrying after Ctrl-C, a lost connection, an election or a 403. */
   private PauseState endPause(
-      ClientPause pause, Optional<Exception> failure, PollingClock polling) {
+      ClientPause pause, Optional<Exception> failure, PollingClock pauseClock) {
     boolean interrupted =
         Thread.interrupted() || failure.filter(InterruptedException.class::isInstance).isPresent();
     listener.onStage(
@@ -357,26 +359,13 @@ public final class PausedRestore {
     PauseState state = PauseState.UNKNOWN;
     while (localNow().isBefore(deadline)) {
       try {
-        polling.sleeper().sleep(delay);
-        // Wait and retry if a request is rate limited. The pause exempts these requests, but the
-        // restore brings back the cluster's own quotas.
-        VaultSession quotaAwareSession =
-            anyNodeSession.withRateLimitWait(RateLimitWait.upTo(RESPONSE_TIMEOUT));
-        ActiveNode activeNode =
-            quotaAwareSession
-                .withTimeout(MAX_RESTORE_START_DELAY)
-                .vault()
-                .findActiveNode(plan.target().addresses());
+        pauseClock.sleeper().sleep(delay);
         List<VaultException> denials = new ArrayList<>();
-        state =
-            pause.end(
-                DataApi.of(quotaAwareSession.withNode(activeNode), "")
-                    .withTimeout(RESPONSE_TIMEOUT),
-                denials::add);
+        state = pause.end(findActiveNodeApi(), denials::add);
         if (denials.isEmpty()) {
           return state;
         }
-        throw denials.getFirst();
+        throw denials.getFirst(); // It is reported and retried below, like any other failure.
       } catch (InterruptedException interruption) {
         listener.onStage(RestoreStage.ENDING_PAUSE_BEFORE_EXIT);
         deadline = localNow().plus(TIMEOUT_AFTER_INTERRUPT);
@@ -392,6 +381,20 @@ public final class PausedRestore {
       }
     }
     return state;
+  }
+
+  /**
+   * The API waits and retries if a request is rate limited. The pause exempts the requests that end
+   * it, but the restore reinstates the cluster's own quotas.
+   */
+  private DataApi findActiveNodeApi() throws IOException, InterruptedException {
+    VaultSession session = anyNodeSession.withRateLimitWait(RateLimitWait.upTo(RESPONSE_TIMEOUT));
+    ActiveNode node =
+        session
+            .withTimeout(MAX_RESTORE_START_DELAY)
+            .vault()
+            .findActiveNode(plan.target().addresses());
+    return DataApi.of(session.withNode(node), "").withTimeout(RESPONSE_TIMEOUT);
   }
 
   private Instant localNow() {

@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.snapshot.items.StalePasswords;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.vault.DataApi;
 
-/** Makes sure that a mount works after the restore that brings it back. */
+/** Makes recovered mounts and items usable after the restore, and checks that they work. */
 public final class RestoredMountCheck {
 
   private RestoredMountCheck() {}

@@ -76,8 +76,8 @@ public enum ItemProblem implements Note.Code {
   /** The mount can't move back, because another has its place. The path is its current one. */
   MOUNT_PATH_TAKEN,
   /**
-   * An auth method that must make room has roles or users. The note's paths are those items,
-   * starting with the ones that the snapshot lacks.
+   * An auth method that would be moved aside for the recovered one has roles or users. The note's
+   * paths are those items, starting with the ones that the snapshot lacks.
    */
   DISPLACES_LOGINS,
   /** Vault can't revert a mount's changed type. The values are the old and the current type. */
@@ -202,6 +202,6 @@ public enum ItemProblem implements Note.Code {
   /** The item's write now needs a pause, but didn't when the plan was saved. */
   NEEDS_NEW_PAUSE;
 
-  /** Marks a key that no pause can replace, because its mount isn't the snapshot's. */
+  /** A value of {@link #DIFFERENT_KEY}: a pause can't help, as the mount isn't the original. */
   public static final String IN_OTHER_MOUNT = "other-mount";
 }

@@ -113,12 +113,12 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
     return is(MergeSkipReason.KEPT_CREDENTIALS) && !values.contains("latest_version");
   }
 
-  /** Returns whether this note has the marker {@link SideEffect#UNCERTAIN}. */
+  /** Looks for {@link SideEffect#UNCERTAIN}, the only second value that such a note can have. */
   public boolean isUncertain() {
     return is(SideEffect.KEEPS_VERSION) && values.size() > 1;
   }
 
-  /** Returns whether this note has the marker {@link PlanNotice#IN_OTHER_NAMESPACE}. */
+  /** Looks for {@link PlanNotice#IN_OTHER_NAMESPACE}, the only value that these notes can have. */
   public boolean isInOtherNamespace() {
     return (is(PlanNotice.WITHOUT_KV_HISTORY)
             || is(PlanNotice.WITHOUT_PKI_HISTORY)

@@ -1,8 +1,9 @@
 package vaultsnapshot.recovery.plan;
 
 /**
- * Names the values of the notes that have a flag, or at least three values. Each {@code of} throws
- * {@link Note.InvalidArgument} for a note from an edited plan file, so call it only to show a note.
+ * Gives names to a note's positional values, if there are many or one is a boolean. Each {@code of}
+ * throws {@link Note.InvalidArgument} for a note from an edited plan file, so call it only to show
+ * a note.
  */
 public final class NoteValues {
   private NoteValues() {}
@@ -21,7 +22,11 @@ public final class NoteValues {
     }
   }
 
-  /** The values of {@link SnapshotWarning#SEAL_KEY_NOT_COMPARED}. */
+  /**
+   * The values of {@link SnapshotWarning#SEAL_KEY_NOT_COMPARED}.
+   *
+   * @param referenceSnapshot the snapshot that couldn't be read; empty if the listing failed
+   */
   public record UncomparedSealKey(String key, String referenceSnapshot, String error) {
     public static UncomparedSealKey of(Note note) {
       return new UncomparedSealKey(note.valueAt(0), note.valueAt(1), note.valueAt(2));

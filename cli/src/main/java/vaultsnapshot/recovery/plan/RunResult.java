@@ -65,6 +65,7 @@ public record RunResult(
     return mergedWith(of(List.of(), extraSkips, List.of()));
   }
 
+  /** Recomputes the status, which is then always {@code COMPLETE} or {@code PARTIAL}. */
   public RunResult mergedWith(RunResult other) {
     return of(
         Stream.concat(writtenPaths.stream(), other.writtenPaths.stream()).toList(),

@@ -65,7 +65,7 @@ public enum SideEffect implements Note.Code {
   SHARED_PATH,
   /** The recreated policy has an expiration time. The note's value is that time. */
   EXPIRES_AT,
-  /** The recovered workflow can be run without a token. */
+  /** The recovered OpenBao workflow can be run without a token. */
   UNAUTHENTICATED,
   /** The write resets the settings to their defaults. */
   RESETS_TO_DEFAULTS,
@@ -114,7 +114,7 @@ public enum SideEffect implements Note.Code {
   DELETES_ENTITY,
   /** The write deletes the current group with this name, whose members lose its policies. */
   DELETES_GROUP,
-  /** The replaced entity or group has policies that the original lacks, which are the values. */
+  /** The replaced entity or group has policies that the original lacks. The values name them. */
   LOSES_POLICIES,
 
   /** The entity or group rejoins groups. The note's values are their names. */
@@ -155,7 +155,7 @@ public enum SideEffect implements Note.Code {
   REVOKES_LEASES,
   /** The item's mount has moved since the snapshot. The note's path is the mount's current path. */
   IN_MOVED_MOUNT,
-  /** The quota limits the mount that it was created for again. */
+  /** The quota is pointed back at its original mount. */
   REATTACHES_QUOTA,
   /** The static role's password is rotated. */
   ROTATES_PASSWORD,
@@ -176,6 +176,7 @@ public enum SideEffect implements Note.Code {
     return this == DESTROYS_VERSIONS || this == EVICTS_VERSIONS || this == REVOKES_LEASES;
   }
 
+  /** Returns whether this is a request that finishes an item's recovery after its write. */
   boolean isFollowUp() {
     return this == ROTATES_PASSWORD || this == REBUILDS_CRL || this == CHECKS_IN_ACCOUNTS;
   }

@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.recover;
 
 import java.io.IOException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
@@ -37,19 +38,20 @@ record DamagedItemRefusals(UnreadableItems unreadableItems) {
   }
 
   /**
-   * Records a refusal for each selected item that has a damaged storage record.
+   * Records a refusal for each selected item that has a damaged storage record. Call it after the
+   * planners, because it replaces their decisions.
    *
    * @param absentPaths the requested paths that seem to be missing from the snapshot. This method
    *     removes those that select a damaged item
    */
   void refuseDamagedItems(PlanDraft draft, Selection selection, Set<RequestedPath> absentPaths) {
+    List<String> pathsNotExcluded =
+        selection.paths().stream().map(RequestedPath::path).filter(selection::contains).toList();
     for (UnreadableItem item : unreadableItems.all()) {
       Set<String> refusedPaths = new HashSet<>(draft.decisions().keySet());
-      selection.paths().stream()
-          .map(RequestedPath::path)
-          .filter(selection::contains)
-          .forEach(refusedPaths::add);
+      refusedPaths.addAll(pathsNotExcluded);
       refusedPaths.removeIf(path -> !item.covers(path));
+      // No planner could read the item, so record that it matches a requested or excluded path.
       if (draft.matches().recordAndTestSelected(selection, item.path())) {
         refusedPaths.add(item.path());
       }

@@ -30,7 +30,7 @@ public final class NearestNames {
     this.wantedPairs = letterPairsIn(typedName);
   }
 
-  /** Returns the most similar of at least one name. */
+  /** Returns the most similar name. There must be at least one. */
   public static String nearest(String typedName, Collection<String> names) {
     NearestNames nearestNames = new NearestNames(typedName);
     names.forEach(nearestNames::add);

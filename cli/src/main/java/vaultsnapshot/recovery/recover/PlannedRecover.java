@@ -32,13 +32,18 @@ import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
-/** A plan of {@code recover} for one snapshot. Planning changes nothing. */
+/**
+ * A plan of {@code recover} for one snapshot. Planning changes nothing.
+ *
+ * <p>{@link #plan} is what the user reviews, with all notices. {@link #writePlan} has the writes,
+ * and {@link #recoveryPlan} what the search through older snapshots needs to know.
+ */
 public final class PlannedRecover implements PlannedRun<PlannedRecover> {
   private final Inputs inputs;
   private final RecoveryRequest request;
   private final DroppedPaths leftOut;
   private final List<Note> notices;
-  private final RecoveryPlan plan;
+  private final RecoveryPlan recoveryPlan;
   private final List<Note> warnings;
   private final OpenSnapshot sourceSnapshot;
   private Optional<PausePlan> pause = Optional.empty();
@@ -75,7 +80,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
     this.leftOut = leftOut;
     this.notices = notices;
     this.sourceSnapshot = source;
-    this.plan = plan;
+    this.recoveryPlan = plan;
     this.warnings = warnings;
   }
 
@@ -97,7 +102,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
       OpenSnapshot undamagedView = findViewWithoutDamage(inputs).orElseThrow(() -> damageFailure);
       return compare(inputs, request, leftOut, notices, undamagedView);
     }
-    if (!initialRun.plan.needsPause()) {
+    if (!initialRun.recoveryPlan.needsPause()) {
       return initialRun;
     }
     Optional<OpenSnapshot> undamagedView = findViewWithoutDamage(inputs);
@@ -130,6 +135,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
       Plan changes = plan.writePlan().plan();
       List<Note> warnings =
           new ArrayList<>(MissingPolicies.findWarnings(changes, source, request.api()));
+      // This check needs the cluster's snapshot, but must not be the reason to take one.
       if (plan.needsPause() && inputs.clusterReader().hasSnapshot()) {
         warnings.addAll(
             MissingRestrictions.findWarnings(
@@ -168,11 +174,11 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
 
   /** Returns the paths that the plan writes or can't write. */
   public Set<FullPath> pathsNeedingAttention() {
-    return plan.pathsNeedingAttention(request);
+    return recoveryPlan.pathsNeedingAttention(request);
   }
 
   public RecoveryPlan recoveryPlan() {
-    return plan;
+    return recoveryPlan;
   }
 
   public PlannedRecover replanWithOption(RecoverOption option, Note... extraNotices)
@@ -183,16 +189,16 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
 
   /** Returns whether this plan gives items new IDs that a pause ({@code --exact}) could avoid. */
   public boolean pauseWouldKeepIds() {
-    return notices.stream().noneMatch(notice -> notice.is(SnapshotWarning.OTHER_CLUSTER))
-        && !plan.pathsGettingNewIds().isEmpty()
-        && !plan.needsPause()
-        && !request.allows(RecoverOption.EXACT)
-        && request.selection().paths().stream().noneMatch(RequestedPath::hasOtherTargetPath);
+    boolean cannotKeepIds =
+        notices.stream().anyMatch(notice -> notice.is(SnapshotWarning.OTHER_CLUSTER))
+            || request.selection().paths().stream().anyMatch(RequestedPath::hasOtherTargetPath);
+    boolean mayPauseAlready = recoveryPlan.needsPause() || request.allows(RecoverOption.EXACT);
+    return !cannotKeepIds && !mayPauseAlready && !recoveryPlan.pathsGettingNewIds().isEmpty();
   }
 
   @Override
   public WritePlan writePlan() {
-    return plan.writePlan();
+    return recoveryPlan.writePlan();
   }
 
   @Override
@@ -206,7 +212,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
 
   @Override
   public Optional<PausePlan> planPauseOnce() throws IOException, InterruptedException {
-    if (pause.isEmpty() && plan.needsPause() && !writePlan().plan().isBlocked()) {
+    if (pause.isEmpty() && recoveryPlan.needsPause() && !writePlan().plan().isBlocked()) {
       CurrentCluster cluster = inputs.clusterReader().run();
       pause = Optional.of(PausePlan.prepare(cluster, sourceSnapshot, writePlan().pauseContent()));
     }
@@ -218,13 +224,14 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
     return Optional.of(sourceSnapshot());
   }
 
+  /** Returns the snapshot to recover from, without any damaged records that were found. */
   public OpenSnapshot sourceSnapshot() {
     return sourceSnapshot;
   }
 
   @Override
   public ComparedPaths comparedPaths() {
-    return plan.comparedPaths();
+    return recoveryPlan.comparedPaths();
   }
 
   @Override
@@ -232,7 +239,7 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
     return planFor(inputs, request, leftOut.mergedWith(paths), notices);
   }
 
-  /** Plans again with one more path excluded, as if it had been given with {@code --exclude}. */
+  /** Unlike {@link #replanWithout}, this acts as {@code --exclude}, which takes prefixes too. */
   public PlannedRecover replanExcluding(FullPath path) throws IOException, InterruptedException {
     List<String> exclusions = new ArrayList<>(request.selection().exclusions());
     exclusions.add(path.text());
@@ -247,6 +254,6 @@ public final class PlannedRecover implements PlannedRun<PlannedRecover> {
 
   @Override
   public RunResult finalResult(RunResult writeResult) {
-    return writeResult.mergedWith(RunResult.of(List.of(), plan().skipped(), List.of()));
+    return writeResult.withRemaining(plan().skipped());
   }
 }
