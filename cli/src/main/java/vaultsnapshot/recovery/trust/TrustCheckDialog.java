@@ -15,11 +15,8 @@ public interface TrustCheckDialog {
   /** Shows the warning, and fails unless the user accepts the snapshot despite it. */
   void requireConfirmation(String location, Note warning) throws IOException, InterruptedException;
 
-  /** Returns the exception that explains why the snapshot at a location is refused. */
   ExplainedException refusalError(String location, CheckResult result);
 
-  /**
-   * Reports that a seal's key is known to be the cluster's, so the user needn't check it by hand.
-   */
+  /** Reports that a seal's key is the cluster's, so the user needn't check it by hand. */
   void onSealKeyConfirmed(Seal seal);
 }

@@ -29,10 +29,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * @param freshSnapshot a fresh snapshot of the cluster
  */
 record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot freshSnapshot) {
-  /**
-   * The record formats in which each item has its own storage key, so that a missing key means that
-   * the item was deleted.
-   */
+  /** In these formats, each item has its own storage key, so a missing key means a deletion. */
   private static final Set<RecordFormat> FORMS_WITH_KEY_PER_ITEM =
       Set.of(RecordFormat.JSON, RecordFormat.APP_ROLE);
 

@@ -37,11 +37,7 @@ final class ApiWritePlanner {
   private final SnapshotMounts freshMounts;
   private final List<WantedWrite> wantedWrites;
 
-  /**
-   * The settings that each KV engine will have when its secrets are written, by mount UUID. These
-   * are the reverted settings if the undo reverts them, and otherwise the current ones, which
-   * {@link #loadSettingsOf} reads on first use.
-   */
+  /** By mount UUID: the reverted settings if the undo reverts them, or else the current ones. */
   private final Map<String, JsonObject> settingsByEngine = new HashMap<>();
 
   ApiWritePlanner(SnapshotMounts freshMounts, List<WantedWrite> wantedWrites) {
@@ -62,11 +58,11 @@ final class ApiWritePlanner {
             now.map(SecretState::settings).orElse(Json.of()),
             secret.settings(),
             loadSettingsOf(secret.mount()));
-    return PlannedWrite.throughApi(
-        secret,
+    Difference difference =
         now.isPresent()
             ? describeUpdate(secret, now.get(), limits)
-            : describeRecreation(secret, limits));
+            : describeRecreation(secret, limits);
+    return PlannedWrite.throughApi(secret, difference);
   }
 
   /** Describes the write of a secret that has no metadata now. */
@@ -111,7 +107,6 @@ final class ApiWritePlanner {
         .withLiveValuesHashed(List.of(now.valueHash(), now.settings()));
   }
 
-  /** Returns whether the secret has a current value that isn't deleted. */
   private static boolean hasCurrentValue(SecretState secret) {
     return secret.valueHash().isPresent();
   }
@@ -130,7 +125,6 @@ final class ApiWritePlanner {
     return limits.surelyKeepsCurrentVersion(() -> ServerVersion.of(freshMounts.snapshot()));
   }
 
-  /** Returns what the write does to the secret's current value and older versions. */
   private static List<Note> describeLosses(
       WantedWrite.KvSecret secret, SecretState now, KvVersionLimits limits) {
     boolean replacesValue = secret.revertsValue() && hasCurrentValue(now);
@@ -220,25 +214,18 @@ final class ApiWritePlanner {
     return PlannedWrite.throughApi(quota, difference);
   }
 
-  static PlannedWrite plan(WantedWrite.FollowUp followUp) {
+  static PlannedWrite plan(WantedWrite.CancelDeletions cancellation) {
+    Note note = SideEffect.UNDELETES_VERSIONS.noteWithValues(cancellation.deletionTimes().keySet());
+    Difference difference = Difference.of(State.DIFFERENT, List.of(note));
     return PlannedWrite.throughApi(
-        followUp,
-        switch (followUp) {
-          case WantedWrite.Repair repair -> Repairs.differenceOf(repair);
-          case WantedWrite.CancelDeletions cancellation ->
-              Difference.of(
-                      State.DIFFERENT,
-                      List.of(
-                          SideEffect.UNDELETES_VERSIONS.noteWithValues(
-                              cancellation.deletionTimes().keySet())))
-                  .withLiveValuesHashed(cancellation.deletionTimes());
-        });
+        cancellation, difference.withLiveValuesHashed(cancellation.deletionTimes()));
   }
 
-  /**
-   * Returns a stored quota's fields in a normalized form for comparison. Servers store the same
-   * path, and the default of {@code group_by}, in several ways.
-   */
+  static PlannedWrite plan(WantedWrite.Repair repair) {
+    return PlannedWrite.throughApi(repair, Repairs.differenceOf(repair));
+  }
+
+  /** Servers store the same path, and the default of {@code group_by}, in several ways. */
   private static JsonObject normalizedQuotaFields(StoredItem quota) {
     JsonObject fields = quota.fields().deepCopy();
     fields.addProperty("mount_path", Quotas.mountPathOf(fields));

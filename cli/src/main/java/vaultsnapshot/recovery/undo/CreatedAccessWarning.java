@@ -37,11 +37,7 @@ final class CreatedAccessWarning {
 
   private CreatedAccessWarning() {}
 
-  /**
-   * Returns the warning, if the revert needs it.
-   *
-   * @param mounts the mounts before the run and now, because the run may have added or moved one
-   */
+  /** Takes the mounts before the run and now, because the run may have added or moved one. */
   static List<Note> warningsFor(Plan revertPlan, List<SnapshotMounts> mounts) {
     List<FullPath> createdPaths =
         revertPlan.skipped().stream()
@@ -59,9 +55,7 @@ final class CreatedAccessWarning {
         : List.of(PlanNotice.CREATED_ACCESS_MAY_WIDEN.noteAbout(createdPaths));
   }
 
-  /**
-   * Any change to an identity counts. For example, a member who leaves a group loses its denials.
-   */
+  /** Any change to an identity counts: a member who leaves a group loses its denials. */
   private static boolean changesAccessRules(PlannedChange change, List<SnapshotMounts> mounts) {
     return change.fields().stream().anyMatch(FieldDiff.PolicyDocument.class::isInstance)
         || isIdentity(change.path(), mounts)
@@ -69,9 +63,7 @@ final class CreatedAccessWarning {
             && POLICY_SOURCE_FIELDS.stream().anyMatch(change::changesField));
   }
 
-  /**
-   * An item that the run put in another's place stays too, unless the revert can swap them back.
-   */
+  /** Includes an item that replaced another, unless the revert can swap the two back. */
   private static boolean keepsCreatedItem(Skip skip) {
     return skip.category() == Skip.Category.ADDED
         || skip.hasReason(ItemProblem.ID_IN_USE)

@@ -18,10 +18,7 @@ import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems.UnreadableItem;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
-/**
- * Keeps items with damaged storage records out of the merge, which would otherwise treat them as
- * deleted.
- */
+/** Keeps items with damaged records out of the merge, which would treat them as deleted. */
 final class DamagedItemFilter {
   private final Set<UnreadableItem> damagedIncidentItems;
   private final Set<UnreadableItem> allDamagedItems;
@@ -74,10 +71,7 @@ final class DamagedItemFilter {
         selection.droppedPaths().mergedWith(DroppedPaths.excluding(excludedItemPaths)));
   }
 
-  /**
-   * Returns the selected items that the incident changed, or may have changed, but that can't be
-   * reverted because they are damaged.
-   */
+  /** Returns the selected damaged items that the incident changed, or may have changed. */
   List<UnrevertedChange> unrevertedChanges(UndoSelection selection) {
     List<UnrevertedChange> unrevertedChanges = new ArrayList<>();
     for (UnreadableItem damagedItem : damagedIncidentItems) {

@@ -72,10 +72,7 @@ public final class DeletedMountOrKey {
     return RecordReader.read(item.parsedKey(), record, Instant.EPOCH).getFirst();
   }
 
-  /**
-   * Opens a snapshot that was taken during the incident, given its index, and returns those of the
-   * given mounts and transit keys that it still contains.
-   */
+  /** Opens the snapshot at an index, and returns the given mounts and keys that it still has. */
   @FunctionalInterface
   public interface PresenceCheck {
     List<DeletedMountOrKey> findPresent(int snapshotIndex, List<DeletedMountOrKey> originals)
@@ -122,10 +119,7 @@ public final class DeletedMountOrKey {
         lastIndexByPath);
   }
 
-  /**
-   * Returns those of the given mounts and transit keys that a snapshot still contains. A recreated
-   * one with the same name doesn't count.
-   */
+  /** Returns the given mounts and keys that a snapshot still has. A recreated one doesn't count. */
   public static List<DeletedMountOrKey> presentIn(
       OpenSnapshot snapshot, List<DeletedMountOrKey> originals) throws IOException {
     SnapshotMounts mounts = new SnapshotMounts(snapshot);

@@ -30,10 +30,7 @@ record FollowUpFinder(
     CurrentCluster cluster,
     UndoSelection selection) {
 
-  /**
-   * Returns the selected CAs that the incident deleted and that their parent CA has since revoked.
-   * They are only reported, because a revocation can't be undone.
-   */
+  /** Returns the deleted CAs that their parent has since revoked. A revocation can't be undone. */
   List<UnrevertedChange> findRevokedCas() throws IOException, InterruptedException {
     LiveMounts liveMounts = new LiveMounts(DataApi.of(cluster.session(), ""));
     Set<ItemRef> revokedIssuers =
@@ -56,12 +53,8 @@ record FollowUpFinder(
   }
 
   /**
-   * Returns the CRL rebuilds, password rotations and library check-ins that recovered items still
-   * need.
-   *
-   * @param extendsToPresent whether the incident extends to the present. If so, all selected items
-   *     are checked, because an item that an interrupted undo has already recreated no longer shows
-   *     up as changed
+   * If the incident extends to the present, all selected items are checked, because an item that an
+   * interrupted undo has already recreated no longer shows up as changed.
    */
   MergeResult findFollowUps(boolean extendsToPresent) throws IOException, InterruptedException {
     Repairs repairs =
@@ -82,18 +75,12 @@ record FollowUpFinder(
         || (selection.selects(item) && takesPartInMerge(item.id()));
   }
 
-  /**
-   * Returns whether the item with this ID takes part in the merge. That is true of the items that
-   * the incident changed or deleted, and of related ones, such as the other CAs of the same engine.
-   */
+  /** True of changed and deleted items, and of related ones, such as an engine's other CAs. */
   private boolean takesPartInMerge(String id) {
     return states.before.items().containsKey(id);
   }
 
-  /**
-   * Returns whether the incident deleted this static role or rotated its password, which means that
-   * the role's password from before the incident is no longer valid.
-   */
+  /** Returns whether the incident deleted this static role or rotated its password. */
   private boolean hasLostPassword(StoredItem role, boolean extendsToPresent) {
     if (extendsToPresent && !takesPartInMerge(role.id())) {
       return false;

@@ -35,10 +35,7 @@ final class ItemWritePlanner {
   private final SnapshotMounts freshMounts;
   private final CaRecords caRecords;
 
-  /**
-   * A cache of the Vault paths of the keys (such as transit keys) that an earlier undo renamed with
-   * the suffix {@code -replaced}, by the storage prefix of their mount.
-   */
+  /** The paths of keys that an earlier undo renamed to NAME-replaced, by mount storage prefix. */
   private final Map<String, Set<String>> replacedKeyPathsByMount = new HashMap<>();
 
   ItemWritePlanner(SnapshotMounts freshMounts, ThreeStates states) {
@@ -125,7 +122,6 @@ final class ItemWritePlanner {
   private PauseContent pauseContentFor(
       WantedWrite.Item wantedWrite, String path, RecordComparison comparison) throws IOException {
     NamespacedMount mount = wantedWrite.mount();
-
     PauseItem pauseItem = PauseItem.of(path, mount, wantedWrite.wantedOrCurrent(), comparison);
     return PauseContent.of(
         pauseItem, caRecords.chainRepairsFor(wantedWrite.wantedOrCurrent(), path, mount.uuid()));
@@ -137,7 +133,6 @@ final class ItemWritePlanner {
    * has the same key material as the old one.
    */
   private static boolean displacesKey(WantedWrite.Item wantedWrite) {
-
     return wantedWrite.wantedOrCurrent().parsedKey().type().holdsKeyMaterial()
         && wantedWrite.revertsCredentials()
         && wantedWrite.current().isPresent()

@@ -31,7 +31,6 @@ final class LostItemFinder {
 
   record LostItem(ParsedStorageKey parsedKey, String id) {}
 
-  /** Prepares to compare the snapshot from before the incident with one of the running cluster. */
   LostItemFinder(
       SnapshotMounts olderMounts, StorageKeyParser olderKeyParser, SnapshotMounts freshMounts)
       throws IOException {

@@ -24,10 +24,6 @@ import vaultsnapshot.vault.DataApi;
 /** Moves mounts back to their old paths, even if they have swapped paths. */
 public record MountMoves(
     Task<DataApi> apiSupplier, CurrentCluster clusterAtPlanning, PauseContent pauseContent) {
-  /**
-   * A pending move of a mount from its current path ({@code currentMount}) to the path of {@code
-   * targetMount}.
-   */
   private record Move(
       NamespacedMount currentMount, NamespacedMount targetMount, PlannedChange change) {}
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.recovery.compare.Difference;
@@ -29,29 +30,17 @@ import vaultsnapshot.recovery.write.MountItem;
  * recovered during a pause, with its original storage records. A moved mount is moved back through
  * the API, because that also revokes its leases.
  */
-final class MountWritePlanner {
+record MountWritePlanner(
+    SnapshotMounts olderMounts,
+    SnapshotMounts freshMounts,
+    UndoSelection selection,
+    IdIndexes idIndexes) {
   /**
    * The engine types that may be renamed to free their path for a recovered mount. Such a mount can
    * hold new data that is worth keeping, and does nothing on its own at the new path.
    */
   private static final Set<String> MOVABLE_ENGINE_TYPES =
       Set.of("kv", "generic", "transit", "pki", "ssh", "totp");
-
-  private final SnapshotMounts olderMounts;
-  private final SnapshotMounts freshMounts;
-  private final UndoSelection selection;
-  private final IdIndexes idIndexes;
-
-  MountWritePlanner(
-      SnapshotMounts olderMounts,
-      SnapshotMounts freshMounts,
-      UndoSelection selection,
-      IdIndexes idIndexes) {
-    this.olderMounts = olderMounts;
-    this.freshMounts = freshMounts;
-    this.selection = selection;
-    this.idIndexes = idIndexes;
-  }
 
   PlannedWrite plan(WantedWrite.Move move) throws IOException {
     NamespacedMount currentMount = move.current();
@@ -106,10 +95,7 @@ final class MountWritePlanner {
         movedContentsHash);
   }
 
-  /**
-   * Returns the items to omit when a deleted mount is recovered, because the user excluded them or
-   * selected only other items in the mount.
-   */
+  /** Returns the items that the user excluded, or didn't select while selecting others. */
   private List<MountItem> findLeftOutItems(WantedWrite.WholeMount wantedWrite) throws IOException {
     FullPath path = wantedWrite.original().path();
     boolean wantsAll = selection.selects(wantedWrite.item());
@@ -136,21 +122,17 @@ final class MountWritePlanner {
     return MOVABLE_ENGINE_TYPES.contains(mount.entry().type()) && mount.entry().isSelfContained();
   }
 
-  /**
-   * Returns a new path, such as {@code kv-replaced/}, for a mount that must make room. Neither the
-   * running cluster nor the snapshot from before the incident uses that path.
-   */
+  /** Returns a path, such as {@code kv-replaced/}, that neither snapshot uses. */
   private String findFreePath(NamespacedMount mount) throws IOException {
     List<String> usedPaths = new ArrayList<>(freshMounts.snapshot().namespacePaths());
     Stream.concat(freshMounts.all().stream(), olderMounts.all().stream())
         .forEach(other -> usedPaths.add(other.pathText()));
     String name = mount.entry().path().replaceFirst("/$", "");
-    return ReplacedName.findFreeName(
-            name,
-            candidateName ->
-                usedPaths.stream()
-                    .noneMatch(
-                        other -> other.startsWith(mount.namespacePrefix() + candidateName + "/")))
-        + "/";
+    Predicate<String> isFree =
+        candidate -> {
+          String path = mount.namespacePrefix() + candidate + "/";
+          return usedPaths.stream().noneMatch(used -> used.startsWith(path));
+        };
+    return ReplacedName.findFreeName(name, isFree) + "/";
   }
 }

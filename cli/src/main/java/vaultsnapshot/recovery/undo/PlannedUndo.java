@@ -35,6 +35,7 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
+import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
@@ -52,11 +53,10 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   private Optional<List<FullPath>> cachedDifferingPaths = Optional.empty();
 
   /**
-   * The inputs of an undo that stay the same when it is planned again, for example with another
-   * selection.
+   * The inputs that stay the same when an undo is planned again.
    *
-   * @param isWiderThanRequested whether the two snapshots span a longer period than the user asked
-   *     for
+   * @param writesRolesInPause whether to write roles during a pause even if the API could
+   * @param isWiderThanRequested whether the snapshots span a longer period than the user asked for
    */
   public record Inputs(
       Incident incident,
@@ -66,16 +66,10 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
       CurrentClusterReader clusterReader,
       NewerSnapshotSearch newerSnapshotSearch) {}
 
-  /**
-   * Searches the snapshots that were taken during the incident for newer copies of deleted mounts
-   * and transit keys.
-   */
+  /** Searches the snapshots from during the incident for newer states of deleted items. */
   @FunctionalInterface
   public interface NewerSnapshotSearch {
-    /**
-     * Returns the location of the last snapshot that still contains each deleted mount or transit
-     * key, by the path of that mount or key.
-     */
+    /** Returns the last snapshot that still has each mount or transit key, by the item's path. */
     Map<String, String> findLastSnapshotLocations(List<DeletedMountOrKey> originals)
         throws IOException, InterruptedException;
   }
@@ -99,60 +93,52 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   /** Plans the undo of the selected changes against a fresh snapshot of the running cluster. */
   public static PlannedUndo planFor(Inputs inputs, UndoSelection typedSelection)
       throws IOException, InterruptedException {
-    UndoSelection selection = inputs.incident().renamedPaths().toOriginalPaths(typedSelection);
+    Incident incident = inputs.incident();
+    UndoSelection selection = incident.renamedPaths().toOriginalPaths(typedSelection);
     CurrentCluster cluster = inputs.clusterReader().readWithoutTokenCheck();
-    WritePlan writePlan =
-        inputs.incident().planUndo(cluster, selection, inputs.writesRolesInPause());
+    WritePlan writePlan = incident.planUndo(cluster, selection, inputs.writesRolesInPause());
+
+    Plan barePlan = writePlan.plan();
     Plan plan =
-        writePlan
-            .plan()
-            .mapChanges(
-                change -> change.withWriteTimes(inputs.incident().writeTimesOf(change.path())))
-            .withNotices(
-                writePlan.plan().changes().isEmpty()
-                    ? List.of()
-                    : findNotices(inputs, selection, writePlan, cluster))
-            .withNotices(
-                MissingRestrictions.findWarnings(
-                    writePlan.plan(), inputs.incident().olderMounts(), cluster.mounts()))
-            .withNotices(revokedTokenNotices(inputs.incident()))
-            .withNotices(
-                inputs.incident().mode().revertsEarlierRun()
-                    ? List.of(PlanNotice.REVERTS_RUN.note())
-                    : List.of());
+        barePlan.mapChanges(change -> change.withWriteTimes(incident.writeTimesOf(change.path())));
+    if (!barePlan.changes().isEmpty()) {
+      plan = plan.withNotices(noticesAboutChanges(inputs, selection, barePlan, cluster));
+    }
+    plan =
+        plan.withNotices(
+            MissingRestrictions.findWarnings(barePlan, incident.olderMounts(), cluster.mounts()));
+    if (incident.revokedTokenCount() != 0) {
+      plan =
+          plan.withNotices(List.of(PlanNotice.TOKENS_REVOKED.note(incident.revokedTokenCount())));
+    }
+    if (incident.mode().revertsEarlierRun()) {
+      plan = plan.withNotices(List.of(PlanNotice.REVERTS_RUN.note()));
+    }
     return new PlannedUndo(inputs, selection, cluster, writePlan, plan);
   }
 
-  private static List<Note> revokedTokenNotices(Incident incident) {
-    long count = incident.revokedTokenCount();
-    return count == 0 ? List.of() : List.of(PlanNotice.TOKENS_REVOKED.note(count));
-  }
-
-  private static List<Note> findNotices(
-      Inputs inputs, UndoSelection selection, WritePlan writePlan, CurrentCluster cluster)
+  private static List<Note> noticesAboutChanges(
+      Inputs inputs, UndoSelection selection, Plan plan, CurrentCluster cluster)
       throws IOException, InterruptedException {
+    Incident incident = inputs.incident();
     List<Note> notices = new ArrayList<>();
     if (inputs.isWiderThanRequested()) {
       notices.add(PlanNotice.WIDER_THAN_REQUESTED.note());
     }
-    if (inputs.incident().mode().revertsEarlierRun()) {
-      notices.addAll(
-          CreatedAccessWarning.warningsFor(
-              writePlan.plan(), List.of(inputs.incident().olderMounts(), cluster.mounts())));
+    if (incident.mode().revertsEarlierRun()) {
+      List<SnapshotMounts> mounts = List.of(incident.olderMounts(), cluster.mounts());
+      notices.addAll(CreatedAccessWarning.warningsFor(plan, mounts));
     }
-    if (inputs.incident().serverVersions().size() > 1) {
-      notices.add(PlanNotice.SERVER_UPGRADED.noteWithValues(inputs.incident().serverVersions()));
+    if (incident.serverVersions().size() > 1) {
+      notices.add(PlanNotice.SERVER_UPGRADED.noteWithValues(incident.serverVersions()));
     }
     inputs
         .newerSnapshotSearch()
-        .findLastSnapshotLocations(
-            DeletedMountOrKey.recoveredBy(writePlan.plan(), inputs.incident()))
+        .findLastSnapshotLocations(DeletedMountOrKey.recoveredBy(plan, incident))
         .forEach((path, location) -> {
-          FullPath originalPath = FullPath.of(selection.namespace(), path);
-          if (writePlan.plan().changes().stream()
-              .map(PlannedChange::path)
-              .anyMatch(originalPath::equals)) {
-            notices.add(PlanNotice.NEWER_SNAPSHOT.noteAbout(originalPath, location));
+          FullPath fullPath = FullPath.of(selection.namespace(), path);
+          if (plan.changes().stream().map(PlannedChange::path).anyMatch(fullPath::equals)) {
+            notices.add(PlanNotice.NEWER_SNAPSHOT.noteAbout(fullPath, location));
           }
         });
     return notices;
@@ -162,9 +148,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
     return selection;
   }
 
-  /**
-   * Returns the KV versions that were current at the user's start time, and that no snapshot has.
-   */
+  /** Returns the KV versions that were current at the user's start time, but are in no snapshot. */
   public List<EarlierKvVersion> incidentStartVersions() {
     return incidentStartVersions;
   }

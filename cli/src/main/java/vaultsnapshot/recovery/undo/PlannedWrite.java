@@ -9,14 +9,12 @@ import vaultsnapshot.recovery.plan.MountHash;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * A write that the merge wants, with the decision whether to make it through the API or during a
- * pause.
+ * A write that the merge wants, with the choice between the API and a pause.
  *
- * @param difference a description of what the write changes. If it has problems, the write is
- *     refused
- * @param pauseContent the storage records to write during the pause, or empty content if the API
- *     makes the write
- * @param movedMountHash a hash of the contents of the mount that the write moves aside
+ * @param difference what the write changes. If it has problems, the write is refused
+ * @param pauseContent the records to write during the pause; empty if the API makes the write
+ * @param references the references to other items' IDs that the write adds or removes
+ * @param movedMountHash a hash of the contents of the mount that is renamed to make room
  */
 record PlannedWrite(
     WantedWrite wanted,
@@ -33,10 +31,6 @@ record PlannedWrite(
     this(wanted, difference, pauseContent, references, Optional.empty());
   }
 
-  /**
-   * Returns a write that goes through the API, and that neither adds nor removes references to
-   * other items' IDs.
-   */
   static PlannedWrite throughApi(WantedWrite wanted, Difference difference) {
     return new PlannedWrite(wanted, difference, PauseContent.NOTHING, ReferenceChange.NONE);
   }

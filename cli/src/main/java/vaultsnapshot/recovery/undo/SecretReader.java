@@ -24,15 +24,9 @@ import vaultsnapshot.recovery.snapshot.kv.KvMount;
 import vaultsnapshot.recovery.snapshot.kv.KvVersionReader;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
-/**
- * Reads the settings, version information and value hashes of selected secrets in one KV engine of
- * a snapshot.
- */
+/** Reads the settings, versions and value hashes of secrets in one KV engine. Use it once. */
 final class SecretReader {
-  /**
-   * With at least this many secrets to read, scanning the metadata of all secrets in the engine is
-   * faster than seeking to each secret.
-   */
+  /** From this many secrets, scanning the engine's metadata is faster than seeking to each. */
   private static final int MIN_SECRETS_FOR_FULL_SCAN = 10_000;
 
   private final OpenSnapshot snapshot;
@@ -42,18 +36,10 @@ final class SecretReader {
   private final Predicate<String> needsValue;
   private final Map<String, SecretState> states = new LinkedHashMap<>();
 
-  /**
-   * A pool of distinct secret settings, so that equal settings share one object. Nearly all secrets
-   * have the same settings, and a copy for each would dominate memory use.
-   */
+  /** Nearly all secrets have equal settings, and an object for each would dominate memory use. */
   private final Map<JsonObject, JsonObject> sharedSettings = new HashMap<>();
 
-  /**
-   * Creates a reader for one KV engine.
-   *
-   * @param needsValue tests, by secret ID, whether to read a KV v2 secret's value as well as its
-   *     metadata. Reading the values takes longer than everything else
-   */
+  /** Reading values is the slowest part, so {@code needsValue} picks KV v2 secrets by their ID. */
   SecretReader(SnapshotMounts mounts, NamespacedMount engine, Predicate<String> needsValue) {
     this.needsValue = needsValue;
     this.snapshot = mounts.snapshot();
@@ -63,10 +49,8 @@ final class SecretReader {
   }
 
   /**
-   * Returns those of the given secrets that exist in this reader's snapshot, by secret ID.
-   *
-   * @param keysByName the secrets to read, as a map from each name to its storage record. The
-   *     records may come from another snapshot
+   * Returns the given secrets that exist, by ID: the engine's storage prefix, followed by the name.
+   * The storage keys may come from another snapshot.
    */
   Map<String, SecretState> read(Map<String, ParsedStorageKey> keysByName)
       throws IOException, InterruptedException {

@@ -21,9 +21,6 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 final class SecretTimes {
   private SecretTimes() {}
 
-  /**
-   * Returns the times at which each changed KV v2 secret was written or deleted, by its Vault path.
-   */
   static Map<FullPath, WriteTimes> find(
       List<ChangedItem> changes,
       OpenSnapshot beforeIncident,

@@ -29,10 +29,7 @@ import vaultsnapshot.recovery.write.api.LiveSecret;
  * snapshot from before the incident while they are written.
  */
 record SecretWrites(LiveMount engine, StepWriter writer) {
-  /**
-   * With at least this many secrets to write, scanning all of the engine's secrets in the snapshot
-   * is faster than computing the storage key of each one.
-   */
+  /** From this many secrets, scanning the engine is faster than computing each storage key. */
   private static final int MIN_SECRETS_FOR_FULL_SCAN = 1_000;
 
   void run(SnapshotMounts older, List<WantedWrite.KvSecret> secrets)
@@ -111,11 +108,7 @@ record SecretWrites(LiveMount engine, StepWriter writer) {
             || !liveSecret.isDestroyed(secret.old().version()));
   }
 
-  /**
-   * Checks which secret versions are still scheduled for deletion, and returns the write that
-   * cancels those deletions. The write undeletes the versions, which makes Vault recompute their
-   * deletion time from the current settings.
-   */
+  /** Undeleting makes Vault recompute a version's deletion time from the current settings. */
   static WriteProbe.ItemState probeUndelete(
       LiveMount engine, WantedWrite.CancelDeletions cancellation)
       throws IOException, InterruptedException {
@@ -140,7 +133,6 @@ record SecretWrites(LiveMount engine, StepWriter writer) {
                 "undelete/" + cancellation.secretName(), Json.of("versions", versionsToUndelete)));
   }
 
-  /** A filter that selects the newest version of each of the named secrets. */
   private record NewestVersionFilter(Set<String> names) implements KvSecretReader.SecretFilter {
     @Override
     public boolean recordAndTestWanted(String name) {

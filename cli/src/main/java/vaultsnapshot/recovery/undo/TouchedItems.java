@@ -38,9 +38,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * read the older snapshot again.
  */
 final class TouchedItems {
-  /**
-   * The records that the merge compares as an {@link ItemPart}, and never copies from the snapshot.
-   */
+  /** The merge compares these records, but never copies them from the snapshot. */
   private static final Set<RecordFormat> COMPARE_ONLY_FORMS =
       EnumSet.of(
           RecordFormat.KV_SETTINGS,
@@ -53,10 +51,7 @@ final class TouchedItems {
 
   private final TouchedStoredItems storedItems = new TouchedStoredItems();
 
-  /**
-   * The storage keys of the changed records that are only compared, such as {@link
-   * #COMPARE_ONLY_FORMS}.
-   */
+  /** The changed records that have such a format, or can't be recovered. */
   private final Set<String> compareOnlyKeys = new HashSet<>();
 
   private final Set<String> auditDevicePrefixes = new HashSet<>();
@@ -65,26 +60,15 @@ final class TouchedItems {
   /** What the incident left in each mount that took a deleted mount's path, by UUID. */
   private final Map<String, MountContents> successorMounts = new HashMap<>();
 
-  /**
-   * The changed KV secrets, by their engine's storage prefix and then by name. Each value
-   * identifies the secret's main storage record, which in KV v2 is its metadata.
-   */
+  /** The changed KV secrets' main records (in KV v2, metadata), by storage prefix and name. */
   private final Map<String, Map<String, ParsedStorageKey>> secretKeysByEngine = new HashMap<>();
 
-  /**
-   * Creates an empty set of items.
-   *
-   * @param older the snapshot from before the incident
-   */
   TouchedItems(SnapshotMounts older, StorageKeyParser olderKeyParser) {
     this.older = older;
     this.olderKeyParser = olderKeyParser;
   }
 
-  /**
-   * Adds all rate limit quotas to the set, even unchanged ones. If a quota's mount was replaced,
-   * the quota has the same fields but applies to a different mount.
-   */
+  /** Adds even unchanged quotas: if its mount was replaced, a quota applies to another mount. */
   void addQuotas() {
     storedItems.addAllQuotas();
   }
@@ -107,9 +91,7 @@ final class TouchedItems {
         .forEach((id, item) -> add(item.parsedKey(), Set.of(id)));
   }
 
-  /**
-   * Adds all ACL policies, even unchanged ones, because the merge must know which have a deny rule.
-   */
+  /** Adds even unchanged ACL policies, because the merge must know which have a deny rule. */
   void addPolicies() {
     for (NamespacedMount mount : older.all()) {
       if (mount.entry().typeWithoutNsPrefix().equals("system")) {
@@ -121,8 +103,6 @@ final class TouchedItems {
   /**
    * Remembers the contents of the mounts that replace deleted ones, to notice later work in them.
    * Call this after reading the two past states: only later reads compare the contents.
-   *
-   * @param mountsAfterIncident the snapshot from after the incident
    */
   void addSuccessorMounts(SnapshotMounts mountsAfterIncident) throws IOException {
     Set<FullPath> freedPaths = new HashSet<>();
@@ -178,12 +158,7 @@ final class TouchedItems {
     secretKeysByEngine.computeIfAbsent(enginePrefix, _ -> new HashMap<>()).put(name, parsedKey);
   }
 
-  /**
-   * Reads the changed KV secrets from a snapshot, and returns them by secret ID.
-   *
-   * @param needsValue tests, by secret ID, whether to read a KV v2 secret's value as well as its
-   *     metadata
-   */
+  /** Returns the changed KV secrets by ID. {@code needsValue} picks the KV v2 values to read. */
   Map<String, SecretState> readSecrets(SnapshotMounts mounts, Predicate<String> needsValue)
       throws IOException, InterruptedException {
     Map<String, SecretState> states = new LinkedHashMap<>();

@@ -21,7 +21,6 @@ final class TouchedStoredItems {
   /** The storage keys at which the items' changes were found. */
   private final Set<String> itemKeys = new HashSet<>();
 
-  /** The storage prefixes to scan for the items. */
   private final Set<String> itemPrefixes = new HashSet<>();
 
   private final Set<String> policyPrefixes = new HashSet<>();
@@ -82,9 +81,7 @@ final class TouchedStoredItems {
         || policyPrefixes.stream().anyMatch(parsedKey.storageKey()::startsWith);
   }
 
-  /**
-   * Returns whether a record belongs to an item whose change was found in another of its records.
-   */
+  /** True if the item's change was found in another of its records. */
   private boolean belongsToChangedItem(String path, ParsedStorageKey parsedKey) {
     String restOfPath = path.substring(parsedKey.path().length());
     return itemIds.contains(parsedKey.itemId(restOfPath));

@@ -15,44 +15,32 @@ public final class UndoLimitations {
   private UndoLimitations() {}
 
   /**
-   * Returns whether the change revives secret IDs of an existing role, which an {@code undo} keeps.
-   * A role that the run created or replaced takes its secret IDs with it.
+   * Only an existing role counts. One that the run created or replaced takes its secret IDs along.
    */
   public static boolean revivesSecretIdsUndoCannotRemove(PlannedChange change) {
     return change.action() == PlannedChange.Action.UPDATE && change.revivesSecretIds();
   }
 
-  /** Returns whether the change creates access, which an {@code undo} keeps. */
   public static boolean createsAccessUndoCannotRemove(PlannedChange change) {
     return creates(change) && change.accessChange().isPresent();
   }
 
-  /** Returns whether the change creates anything else that an {@code undo} keeps. */
   public static boolean createsDataThatUndoKeeps(PlannedChange change) {
     return creates(change) && change.accessChange().isEmpty() && !movesMountAside(change);
   }
 
-  /**
-   * Returns whether the change recovers a mount for which it moves another aside. {@code undo}
-   * keeps the recovered mount, so the other can't move back.
-   */
+  /** {@code undo} keeps the recovered mount, so the one that made room can't move back. */
   public static boolean movesMountAside(PlannedChange change) {
     return change.hasNote(SideEffect.MOVES_MOUNT_ASIDE);
   }
 
-  /**
-   * Returns whether a recovered PKI issuer or key takes another one's name. Unlike a transit key,
-   * it has an ID, so {@code undo} keeps it as an added item.
-   */
+  /** Unlike a transit key, a PKI issuer or key has an ID, so {@code undo} keeps it as added. */
   public static boolean takesAnotherItemsName(PlannedChange change) {
     return change.hasNote(SideEffect.RENAMES_KEY)
         && PKI_ISSUER_OR_KEY.matcher(change.path().text()).matches();
   }
 
-  /**
-   * Returns whether the change replaces an unrecognized record, which {@code undo} reverts only if
-   * the command names its exact path.
-   */
+  /** {@code undo} reverts an unrecognized record only if the command names its exact path. */
   public static boolean needsExactPath(PlannedChange change) {
     return change.replacesData() && change.hasNote(SideEffect.UNRECOGNIZED_RECORD);
   }

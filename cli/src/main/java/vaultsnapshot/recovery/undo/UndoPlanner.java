@@ -51,35 +51,33 @@ import vaultsnapshot.vault.DataApi;
 /**
  * Plans an undo: runs the three-way merge, chooses the API or a pause for each write, and refuses
  * the writes that can't work. Start reading at {@link #plan}.
+ *
+ * @param older the mounts before the incident
+ * @param cluster the running cluster, with the snapshot from which {@code states.now} was read
+ * @param writesRolesInPause whether to write roles during a pause even if the API could
  */
-public final class UndoPlanner {
-  private final Merger merger;
-  private final SnapshotMounts older;
-  private final CurrentCluster cluster;
-  private final ThreeStates states;
-  private final UndoSelection selection;
-  private final boolean writesRolesInPause;
+record UndoPlanner(
+    SnapshotMounts older,
+    CurrentCluster cluster,
+    ThreeStates states,
+    UndoSelection selection,
+    boolean writesRolesInPause,
+    Merger merger) {
 
   /** Runs the three-way merge for the items that a selection includes. */
   @FunctionalInterface
-  public interface Merger {
+  interface Merger {
     MergeResult merge(UndoSelection selection) throws IOException, InterruptedException;
   }
 
   private enum Route {
     API,
     PAUSE,
-    /**
-     * The write has storage records for a pause, but {@link RoleWrites} makes it through the API.
-     */
+    /** The write has records for a pause, but {@link RoleWrites} makes it through the API. */
     API_INSTEAD_OF_PAUSE
   }
 
-  /**
-   * The final choice between the API and a pause, for all writes.
-   *
-   * @param rolesInsteadOfPause API writes that replace the whole pause, which is then empty
-   */
+  /** The final routes. If there are {@code rolesInsteadOfPause}, the pause is empty. */
   private record Routing(
       List<PlannedWrite> writes, PauseContent pause, RoleWrites rolesInsteadOfPause) {
     Route routeOf(PlannedWrite write) {
@@ -90,37 +88,8 @@ public final class UndoPlanner {
     }
   }
 
-  /**
-   * Creates a planner for one undo.
-   *
-   * @param older the snapshot from before the incident
-   * @param cluster the running cluster, with the fresh snapshot from which the current state in
-   *     {@code states} was read
-   * @param writesRolesInPause whether to write roles during a pause even if the API could write
-   *     them
-   */
-  public UndoPlanner(
-      SnapshotMounts older,
-      CurrentCluster cluster,
-      ThreeStates states,
-      UndoSelection selection,
-      boolean writesRolesInPause,
-      Merger merger) {
-    this.older = older;
-    this.cluster = cluster;
-    this.states = states;
-    this.selection = selection;
-    this.writesRolesInPause = writesRolesInPause;
-    this.merger = merger;
-  }
-
-  /**
-   * Returns the plan for the undo, without writing anything.
-   *
-   * @param addedPaths the paths of the items that the incident created. The plan lists them but
-   *     doesn't delete them
-   */
-  public WritePlan plan(List<FullPath> addedPaths) throws IOException, InterruptedException {
+  /** Writes nothing. The plan lists the items that the incident added, but doesn't delete them. */
+  WritePlan plan(List<FullPath> addedPaths) throws IOException, InterruptedException {
     IdIndexes idIndexes = new IdIndexes(older, cluster::mounts);
     Map<String, Skip> refusedById = new HashMap<>();
     // Other writes can depend on a refused write, so merge again without it until none is refused.
@@ -147,9 +116,7 @@ public final class UndoPlanner {
   private static List<Skip> collectSkips(
       Collection<Skip> refusals, MergeResult mergeResult, List<FullPath> addedPaths) {
     List<Skip> skipped = new ArrayList<>(refusals);
-    mergeResult
-        .unrevertedChanges()
-        .forEach(unrevertedChange -> skipped.add(unrevertedChange.asSkip()));
+    mergeResult.unrevertedChanges().forEach(change -> skipped.add(change.asSkip()));
     addedPaths.forEach(
         path -> skipped.add(new Skip(path, Skip.Category.ADDED, OmissionReason.ADDED.note())));
     return skipped;
@@ -264,7 +231,6 @@ public final class UndoPlanner {
         routing.pause().secretIdsFrom(older));
   }
 
-  /** Returns the plan's entry for a write. */
   private PlannedChange describe(PlannedWrite write, Route route, Optional<AccessChange> access) {
     return write
         .difference()
@@ -274,10 +240,7 @@ public final class UndoPlanner {
         .withMovedMountHash(write.movedMountHash());
   }
 
-  /**
-   * Returns the path that a write goes to. The plan lists the item under its old path, although it
-   * may have been renamed or moved.
-   */
+  /** Returns where a write goes. The plan lists a renamed or moved item under its old path. */
   private FullPath currentPath(WantedWrite write) {
     return switch (write) {
       case WantedWrite.Move move -> move.current().path();
@@ -301,10 +264,7 @@ public final class UndoPlanner {
         write.item().path(), older.byUuid(currentMount.uuid()).orElse(currentMount));
   }
 
-  /**
-   * Returns a note with the current path of the item's mount, if the mount has moved. The plan
-   * lists the item under its old path, but the write goes to the mount's current path.
-   */
+  /** Returns a note with the current path of the item's mount, if the mount has moved. */
   private List<Note> movedMountNotes(WantedWrite write) {
     Optional<NamespacedMount> mount =
         switch (write) {
@@ -346,10 +306,7 @@ public final class UndoPlanner {
     return BlockerFinder.find(older, cluster, pause, tokenCheck, replacedPaths::contains);
   }
 
-  /**
-   * Checks whether the writes would break references between items. Unlike in {@code recover}, the
-   * result is keyed by item ID instead of by path.
-   */
+  /** Unlike in {@code recover}, the result is keyed by item ID instead of by path. */
   private ReferenceCheck.Result checkReferences(List<PlannedWrite> writes, IdIndexes idIndexes)
       throws IOException, InterruptedException {
     Map<String, ReferenceChange> changes = new LinkedHashMap<>();
@@ -373,10 +330,7 @@ public final class UndoPlanner {
     return skipped;
   }
 
-  /**
-   * Returns the writes that must be refused, with the reasons, by item ID. A write is refused if
-   * its namespace is locked, if planning it found a problem, or if it fails the reference check.
-   */
+  /** Returns the writes that must be refused, by item ID, each with the first reason found. */
   private Map<String, Skip> findRefusals(
       List<PlannedWrite> writes, ReferenceCheck.Result referenceResult) throws IOException {
     List<String> lockedNamespaces = Namespace.findLockedPaths(cluster.snapshot());

@@ -24,19 +24,15 @@ import vaultsnapshot.recovery.write.IdentityDifferences;
 import vaultsnapshot.recovery.write.IdentityRecords;
 
 /**
- * Decides for each write of an undo whether it goes through the API or is made during a pause. The
- * decision is based only on snapshots, and sends no requests.
+ * Decides for each write of an undo whether it goes through the API or is made during a pause. A
+ * write needs the pause if its planner returns pause content. Sends no requests.
  *
- * @param older the snapshot from before the incident
- * @param fresh the snapshot of the running cluster from which the current state in {@code states}
- *     was read
+ * @param older the mounts before the incident
+ * @param fresh the mounts of the snapshot from which {@code states.now} was read
  */
 record UndoRouter(
     SnapshotMounts older, SnapshotMounts fresh, ThreeStates states, UndoSelection selection) {
-  /**
-   * Describes each write and chooses the API or a pause for it. The result has the same order as
-   * {@code wantedWrites}.
-   */
+  /** Describes each write and chooses its route. The result keeps the order of the writes. */
   List<PlannedWrite> route(
       List<WantedWrite> wantedWrites, IdIndexes idIndexes, ApiWritePlanner apiPlanner)
       throws IOException, InterruptedException {
@@ -61,7 +57,8 @@ record UndoRouter(
             case WantedWrite.KvSecret secret -> apiPlanner.plan(secret);
             case WantedWrite.Settings settings -> ApiWritePlanner.plan(settings);
             case WantedWrite.Quota quota -> ApiWritePlanner.plan(quota);
-            case WantedWrite.FollowUp followUp -> ApiWritePlanner.plan(followUp);
+            case WantedWrite.Repair repair -> ApiWritePlanner.plan(repair);
+            case WantedWrite.CancelDeletions cancellation -> ApiWritePlanner.plan(cancellation);
           });
     }
     return writes;
@@ -107,10 +104,7 @@ record UndoRouter(
         IdentityRecords.referenceChangeOf(List.of(write)));
   }
 
-  /**
-   * Returns a note with the subgroups that a group regains, if any. Vault stores these memberships
-   * in the subgroups, so the group's fields don't show them.
-   */
+  /** Vault stores these memberships in the subgroups, so the group's fields don't show them. */
   private List<Note> regainedSubgroupsNotes(
       WantedWrite.EntityOrGroup write, IdentityStore identitiesAfterRun) {
     IdentityStore currentIdentities = states.now.identitiesIn(write.mount().storagePrefix());
@@ -137,22 +131,16 @@ record UndoRouter(
     return Stream.concat(Stream.of(write.currentPath()), subgroups.sorted()).toList();
   }
 
-  /**
-   * Returns these writes, with those of ACL policies, entities and groups made during the pause
-   * instead of through the API. This is for runs that pause anyway, because a pause applies all
-   * access changes atomically.
-   */
+  /** Moves ACL policies, entities and groups into the pause. Other items keep their route. */
   List<PlannedWrite> withAccessInPause(List<PlannedWrite> writes) throws IOException {
     ItemWritePlanner itemPlanner = new ItemWritePlanner(fresh, states);
+    List<WantedWrite> apiWrites =
+        writes.stream()
+            .filter(write -> write.pauseContent().isEmpty())
+            .map(PlannedWrite::wanted)
+            .toList();
     IdentityRecords records =
-        new IdentityRecords(
-            older,
-            fresh,
-            writes.stream()
-                .filter(write -> write.pauseContent().isEmpty())
-                .map(PlannedWrite::wanted)
-                .toList(),
-            true);
+        new IdentityRecords(older, fresh, apiWrites, /* pausesAnyway= */ true);
     List<PlannedWrite> reroutedWrites = new ArrayList<>();
     for (PlannedWrite write : writes) {
       reroutedWrites.add(

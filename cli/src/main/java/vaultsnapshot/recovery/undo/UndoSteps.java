@@ -21,6 +21,7 @@ import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -45,18 +46,10 @@ public final class UndoSteps {
   private final ItemProbes probes;
   private final List<WriteStep> steps = new ArrayList<>();
 
-  /**
-   * The Vault paths of the KV engine configurations in which the run changes {@code max_versions}
-   * or {@code delete_version_after}, by mount UUID.
-   */
+  /** The KV engine configurations in which the run changes version limits, by mount UUID. */
   private final Map<String, FullPath> changedLimitPaths = new HashMap<>();
 
-  /**
-   * Creates a builder for the given writes.
-   *
-   * @param api supplies the API of the active node, because an OpenBao standby can respond with
-   *     stale data
-   */
+  /** {@code api} must be the active node's, because an OpenBao standby can return stale data. */
   public UndoSteps(
       List<ListedWrite<WantedWrite>> writes,
       SnapshotMounts older,
@@ -72,10 +65,10 @@ public final class UndoSteps {
   }
 
   /**
-   * Returns the steps for all writes except mount moves.
+   * Returns the steps for all writes except mount moves. They run by {@link Phase}, and within a
+   * phase in the order added. Call this once.
    *
-   * @param kvSettings the settings that the plan expects each KV engine to have when its secrets
-   *     are written, by mount UUID
+   * @param kvSettings each KV engine's settings when its secrets are written, by mount UUID
    */
   public List<WriteStep> build(Map<String, JsonObject> kvSettings)
       throws IOException, InterruptedException {
@@ -111,27 +104,32 @@ public final class UndoSteps {
     NamespacedMount mount = secrets.getFirst().wantedWrite().mount();
     List<WantedWrite.KvSecret> wantedSecrets =
         secrets.stream().map(ListedWrite::wantedWrite).toList();
-    steps.add(
+    List<PlannedChange> changes = secrets.stream().map(ListedWrite::change).toList();
+    Set<FullPath> paths =
+        wantedSecrets.stream().map(write -> write.item().path()).collect(Collectors.toSet());
+    WriteStep step =
         new WriteStep(
-                Phase.DATA,
-                mount.namespace(),
-                secrets.stream().map(ListedWrite::change).toList(),
-                writer -> {
-                  if (!failRestIfLimitsFailed(writer, mount)) {
-                    LiveMount liveMount = probes.requireLiveMount(mount);
-                    KvVersionLimits.requireAsPlanned(liveMount, settings);
-                    new SecretWrites(liveMount, writer)
-                        .run(
-                            older,
-                            wantedSecrets.stream()
-                                .filter(write -> writer.includes(write.item().path()))
-                                .toList());
-                  }
-                })
-            .withSeparablePaths(
-                wantedSecrets.stream()
-                    .map(write -> write.item().path())
-                    .collect(Collectors.toSet())));
+            Phase.DATA,
+            mount.namespace(),
+            changes,
+            writer -> writeSecrets(writer, mount, wantedSecrets, settings));
+    steps.add(step.withSeparablePaths(paths));
+  }
+
+  private void writeSecrets(
+      StepWriter writer,
+      NamespacedMount mount,
+      List<WantedWrite.KvSecret> secrets,
+      JsonObject settings)
+      throws IOException, InterruptedException {
+    if (failRestIfLimitsFailed(writer, mount)) {
+      return;
+    }
+    LiveMount liveMount = probes.requireLiveMount(mount);
+    KvVersionLimits.requireAsPlanned(liveMount, settings);
+    new SecretWrites(liveMount, writer)
+        .run(
+            older, secrets.stream().filter(write -> writer.includes(write.item().path())).toList());
   }
 
   /**
@@ -188,10 +186,8 @@ public final class UndoSteps {
     if (Policies.isPolicy(namespace, item.change().path())) {
       steps.addAll(Policies.steps(namespace, item.change(), probe, operator.run()));
     } else {
-      addStep(
-          item.wantedWrite().mount().entry().isDefaultMount() ? Phase.SYSTEM : Phase.DATA,
-          item,
-          probe);
+      boolean isBuiltIn = item.wantedWrite().mount().entry().isDefaultMount();
+      addStep(isBuiltIn ? Phase.SYSTEM : Phase.DATA, item, probe);
     }
   }
 

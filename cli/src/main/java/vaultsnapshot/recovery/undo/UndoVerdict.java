@@ -24,16 +24,12 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * The verified outcome of an undo, found by repeating the merge on a snapshot taken after the
- * writes.
+ * The verified outcome of an undo, found by repeating the merge on a snapshot taken afterwards.
  *
- * @param mergeResult the result of that merge: the writes that are still needed, and the changes
- *     that can't be reverted
  * @param differencesSinceStart all differences between the snapshot from before the incident and
  *     the cluster after the undo, including work done after the incident
  */
 public record UndoVerdict(MergeResult mergeResult, SnapshotDiff differencesSinceStart) {
-  /** Repeats the merge with a snapshot that was taken after the writes. */
   public static UndoVerdict of(
       Incident incident, UndoSelection selection, CurrentCluster clusterAfterUndo)
       throws IOException, InterruptedException {
@@ -42,10 +38,7 @@ public record UndoVerdict(MergeResult mergeResult, SnapshotDiff differencesSince
     return new UndoVerdict(mergeResult, incident.diffAgainst(clusterAfterUndo.snapshot()));
   }
 
-  /**
-   * Returns the final result of the undo: what the writes reported, corrected by what the snapshot
-   * taken after them shows.
-   */
+  /** Returns what the writes reported, corrected by what the snapshot taken after them shows. */
   public RunResult resultOf(Plan plan, RunResult reportedResult) {
     List<Skip> remainingSkips = new ArrayList<>();
     mergeResult
@@ -102,18 +95,13 @@ public record UndoVerdict(MergeResult mergeResult, SnapshotDiff differencesSince
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  /**
-   * Returns notices about what an attacker could still use after the undo: items that were added,
-   * credentials that were changed, and secret IDs and tokens that were issued since the snapshot
-   * from before the incident.
-   */
+  /** Returns notices about what an attacker could still use after the undo. */
   private List<Note> noticesAboutKeptChanges() {
     List<Note> notices = new ArrayList<>();
     notices.add(
         PlanNotice.ADDED_SINCE.noteAbout(pathsOf(change -> change.kind() == Change.Kind.ADDED)));
     notices.add(
-        PlanNotice.CREDENTIALS_CHANGED_SINCE.noteAbout(
-            pathsOf(change -> change.changesCredentials())));
+        PlanNotice.CREDENTIALS_CHANGED_SINCE.noteAbout(pathsOf(Change::changesCredentials)));
     notices.removeIf(notice -> notice.paths().isEmpty());
     if (differencesSinceStart.newSecretIdCount() + differencesSinceStart.newTokenCount() > 0) {
       notices.add(

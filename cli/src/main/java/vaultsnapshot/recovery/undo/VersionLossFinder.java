@@ -20,6 +20,7 @@ import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.UnrevertedChange;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
@@ -46,10 +47,7 @@ final class VersionLossFinder {
   private final Instant incidentStart;
   private final Instant now;
 
-  /**
-   * The IDs of the KV configurations and secrets whose version limits aren't reverted, because
-   * someone edited them again after the incident.
-   */
+  /** The KV configurations and secrets whose limits were edited again after the incident. */
   private final Set<String> conflictingIds;
 
   /** The settings of a KV engine or secret, before and after the incident. */
@@ -71,18 +69,9 @@ final class VersionLossFinder {
     }
   }
 
-  /**
-   * A range of a secret's versions that the incident's {@code max_versions} has removed, and that
-   * the old value would have kept. It includes {@code start} and excludes {@code end}.
-   */
+  /** Versions that only the incident's limit has removed. The range excludes {@code end}. */
   private record RemovedRange(ItemRef item, long start, long end) {}
 
-  /**
-   * Creates a search for the affected versions.
-   *
-   * @param mainMerge the result of the main merge, which shows the version limits that can't be
-   *     reverted because of a conflict
-   */
   VersionLossFinder(
       SnapshotMounts older,
       ThreeStates states,
@@ -130,25 +119,21 @@ final class VersionLossFinder {
     return MergeResult.join(found.stream());
   }
 
-  /**
-   * Returns the per-secret version limits that the incident changed and the undo reverts, by mount
-   * UUID and then by secret name.
-   */
+  /** Returns the secrets' own limits that the undo reverts, by mount UUID and secret name. */
   private Map<String, Map<String, Limits>> findChangedSecretLimits() {
     Map<String, Map<String, Limits>> found = new HashMap<>();
-    states
-        .before
-        .secrets()
-        .forEach((id, old) -> {
-          FullPath path = older.byUuid(old.engineUuid()).orElseThrow().path().resolve(old.name());
-          Optional.ofNullable(states.after.secrets().get(id))
-              .map(stateAfterIncident -> new Limits(old.settings(), stateAfterIncident.settings()))
-              .filter(limits -> willBeReverted(limits, ItemRef.of(id, path)))
-              .ifPresent(limits ->
-                  found
-                      .computeIfAbsent(old.engineUuid(), _ -> new HashMap<>())
-                      .put(old.name(), limits));
-        });
+    for (Map.Entry<String, SecretState> entry : states.before.secrets().entrySet()) {
+      SecretState old = entry.getValue();
+      FullPath path = older.byUuid(old.engineUuid()).orElseThrow().path().resolve(old.name());
+      SecretState after = states.after.secrets().get(entry.getKey());
+      if (after == null) {
+        continue;
+      }
+      Limits limits = new Limits(old.settings(), after.settings());
+      if (willBeReverted(limits, ItemRef.of(entry.getKey(), path))) {
+        found.computeIfAbsent(old.engineUuid(), _ -> new HashMap<>()).put(old.name(), limits);
+      }
+    }
     return found;
   }
 
@@ -171,11 +156,7 @@ final class VersionLossFinder {
     return limits.differ() && selection.selects(item) && !conflictingIds.contains(item.id());
   }
 
-  /**
-   * Checks the current metadata of every secret in one engine.
-   *
-   * @param secretLimits the changed limits of single secrets, by name
-   */
+  /** Checks the current metadata of every secret in one engine. Secrets are keyed by name. */
   private MergeResult searchEngine(
       NamespacedMount old,
       NamespacedMount currentMount,
@@ -185,30 +166,27 @@ final class VersionLossFinder {
       throws IOException {
     List<WantedWrite> cancellations = new ArrayList<>();
     Map<String, RemovedRange> removedRanges = new HashMap<>();
-    fresh
-        .snapshot()
-        .scan(
-            List.of(kvMount.listingStoragePrefix()),
-            (key, content) -> {
-              KvMetadata secret = KvMetadata.read(key, content.read());
-              String name = secret.name();
-              ItemRef item =
-                  ItemRef.of(older.storagePrefixOf(old) + name, old.path().resolve(name));
-              if (selection.isExcludedOrUnwritable(item)) {
-                return;
-              }
-              Limits limitsOfSecret =
-                  secretLimits.getOrDefault(name, Limits.unchanged(secret.settings()));
-              Map<Long, Instant> deletions =
-                  findDeletionsToCancel(
-                      item, secret, limitsOfSecret, engineLimitsForExpiry(item, engine));
-              if (!deletions.isEmpty()) {
-                cancellations.add(
-                    new WantedWrite.CancelDeletions(item, currentMount, name, deletions));
-              }
-              findRemovedRange(item, secret, limitsOfSecret, engine)
-                  .ifPresent(removedRange -> removedRanges.put(key, removedRange));
-            });
+    OpenSnapshot snapshot = fresh.snapshot();
+    snapshot.scan(
+        List.of(kvMount.listingStoragePrefix()),
+        (key, content) -> {
+          KvMetadata secret = KvMetadata.read(key, content.read());
+          String name = secret.name();
+          ItemRef item = ItemRef.of(older.storagePrefixOf(old) + name, old.path().resolve(name));
+          if (selection.isExcludedOrUnwritable(item)) {
+            return;
+          }
+          Limits limitsOfSecret =
+              secretLimits.getOrDefault(name, Limits.unchanged(secret.settings()));
+          Map<Long, Instant> deletions =
+              findDeletionsToCancel(
+                  item, secret, limitsOfSecret, engineLimitsForExpiry(item, engine));
+          if (!deletions.isEmpty()) {
+            cancellations.add(new WantedWrite.CancelDeletions(item, currentMount, name, deletions));
+          }
+          findRemovedRange(item, secret, limitsOfSecret, engine)
+              .ifPresent(removedRange -> removedRanges.put(key, removedRange));
+        });
     return new MergeResult(cancellations, reportVersionsInOlderSnapshot(removedRanges));
   }
 
@@ -287,35 +265,28 @@ final class VersionLossFinder {
         .orElse(time);
   }
 
-  /**
-   * Reports the removed versions that are still readable in the snapshot from before the incident.
-   *
-   * @param removedRanges the ranges of removed versions, by the storage key of each secret's
-   *     metadata
-   */
+  /** Reports the removed versions that the older snapshot has. Ranges are keyed by storage key. */
   private List<UnrevertedChange> reportVersionsInOlderSnapshot(
       Map<String, RemovedRange> removedRanges) throws IOException {
     List<UnrevertedChange> unrevertedChanges = new ArrayList<>();
-    older
-        .snapshot()
-        .scan(
-            removedRanges.keySet(),
-            (key, content) -> {
-              RemovedRange removedRange = removedRanges.get(key);
-              if (removedRange != null) {
-                List<String> versions =
-                    KvMetadata.read(key, content.read()).undestroyedVersions().stream()
-                        .filter(
-                            number -> number >= removedRange.start() && number < removedRange.end())
-                        .map(String::valueOf)
-                        .toList();
-                if (!versions.isEmpty()) {
-                  unrevertedChanges.add(
-                      new UnrevertedChange(
-                          removedRange.item(), MergeSkipReason.REMOVED_VERSIONS, versions));
-                }
-              }
-            });
+    OpenSnapshot snapshot = older.snapshot();
+    snapshot.scan(
+        removedRanges.keySet(),
+        (key, content) -> {
+          RemovedRange removedRange = removedRanges.get(key);
+          if (removedRange != null) {
+            List<String> versions =
+                KvMetadata.read(key, content.read()).undestroyedVersions().stream()
+                    .filter(number -> number >= removedRange.start() && number < removedRange.end())
+                    .map(String::valueOf)
+                    .toList();
+            if (!versions.isEmpty()) {
+              unrevertedChanges.add(
+                  new UnrevertedChange(
+                      removedRange.item(), MergeSkipReason.REMOVED_VERSIONS, versions));
+            }
+          }
+        });
     return unrevertedChanges;
   }
 }

@@ -37,10 +37,9 @@ public final class BlockerFinder {
 
   /**
    * Returns the problems that block the whole run: mounts that can't be recovered, LDAP accounts
-   * that another library has taken, and threats to the operator's own token.
+   * that now belong to another check-out library, and threats to the operator's token.
    *
-   * @param isReplaced tests whether the run overwrites the item at a Vault path, which includes its
-   *     namespace
+   * @param isReplaced tests whether the run overwrites the item at a path, including its namespace
    */
   public static List<Skip> find(
       SnapshotMounts older,
@@ -107,10 +106,7 @@ public final class BlockerFinder {
         .toList();
   }
 
-  /**
-   * Returns a blocking problem if one of these API writes would disable the entity of the
-   * operator's own token. Unlike {@code find}, this needs no fresh snapshot of the cluster.
-   */
+  /** Blocks API writes that would disable the operator's entity. Needs no fresh snapshot. */
   public static List<Skip> findOperatorEntityBlockers(
       List<WantedWrite.EntityOrGroup> writes, OperatorAccess operator) {
     return OperatorTokenCheck.findDisabledEntityRisks(operator, writes).stream()

@@ -29,10 +29,7 @@ public final class IdentityDifferences {
   private final StorageKeyParser currentKeyParser;
 
   /**
-   * Creates a describer for the writes that result from merging these states.
-   *
-   * @param currentKeyParser the record names of a fresh snapshot of the cluster, or {@code
-   *     oldKeyParser} if the run took no such snapshot
+   * The key parsers name the aliases' auth methods. Without a fresh snapshot, both are the same.
    */
   public IdentityDifferences(
       ThreeStates states, StorageKeyParser oldKeyParser, StorageKeyParser currentKeyParser) {
@@ -42,8 +39,8 @@ public final class IdentityDifferences {
   }
 
   /**
-   * Describes the write to one entity or group for the plan. If it is recreated, the description
-   * includes its policies, memberships and aliases.
+   * Describes the write itself. A caller whose write can need a pause adds {@link
+   * #aliasMemberNotes} and {@link #compareWithReplaced}.
    */
   public Difference describe(WantedWrite.EntityOrGroup write) {
     if (write.wanted().isEmpty()) {
@@ -70,22 +67,16 @@ public final class IdentityDifferences {
         .withRemarks(State.MISSING, remarks);
   }
 
-  /**
-   * Describes an edit, which always loses a value, because Vault keeps no history of identities.
-   */
+  /** An edit always loses a value, because Vault keeps no history of identities. */
   private Difference describeUpdate(WantedWrite.EntityOrGroup write, Identity current) {
     List<FieldDiff> fields = fieldDiffsOf(write);
     // Record the current values of only the changed sensitive fields, so that a saved plan detects
     // later edits to them. Leave out the members: logins change the members of external groups at
     // any time, and the plan already shows every membership that is written.
+    List<String> sensitiveNames =
+        fields.stream().filter(FieldDiff.Sensitive.class::isInstance).map(FieldDiff::name).toList();
     JsonObject replacedValues = current.comparedFields();
-    replacedValues
-        .keySet()
-        .retainAll(
-            fields.stream()
-                .filter(FieldDiff.Sensitive.class::isInstance)
-                .map(FieldDiff::name)
-                .toList());
+    replacedValues.keySet().retainAll(sensitiveNames);
     return Difference.ofFields(State.WOULD_DESTROY_VALUE, fields)
         .withRemarks(
             State.WOULD_DESTROY_VALUE,
@@ -97,10 +88,7 @@ public final class IdentityDifferences {
     return fieldChangesOf(write).stream().map(FieldDiffs::of).toList();
   }
 
-  /**
-   * Returns notes that list the entities that join or leave an external group because a pause
-   * changes the group's alias.
-   */
+  /** Lists the entities that join or leave an external group because a pause changes its alias. */
   public List<Note> aliasMemberNotes(WantedWrite.EntityOrGroup write) {
     if (!changesAliasOfExternalGroup(write)) {
       return List.of();
@@ -110,10 +98,9 @@ public final class IdentityDifferences {
         write.current().map(currentIdentities::memberNames).orElse(Set.of());
     Identity wanted = currentIdentities.withCurrentMembers(write.wanted().orElseThrow());
     Set<String> futureMembers = currentIdentities.memberNames(wanted);
+    IdentityStore before = states.before.identitiesIn(write.mount().storagePrefix());
     Set<String> membersBeforeIncident =
-        states
-            .before
-            .identitiesIn(write.mount().storagePrefix())
+        before
             .get(wanted.id())
             .map(old -> currentIdentities.commonMemberNames(wanted, old))
             .orElse(Set.of());
@@ -145,11 +132,7 @@ public final class IdentityDifferences {
     return names.stream().filter(name -> !others.contains(name)).toList();
   }
 
-  /**
-   * Compares a recreated entity or group with the one that it replaces, if there is one.
-   *
-   * @param identitiesAfterRun the entities and groups after all of the run's writes
-   */
+  /** Compares a recreated entity or group with the one that it replaces, if there is one. */
   public Optional<List<FieldDiff>> compareWithReplaced(
       WantedWrite.EntityOrGroup write, IdentityStore identitiesAfterRun) {
     Optional<Identity> recreatedIdentity = identitiesAfterRun.get(write.item().id());
@@ -166,13 +149,9 @@ public final class IdentityDifferences {
   }
 
   private List<Note> lostPoliciesNotes(Identity removedIdentity, WantedWrite.EntityOrGroup write) {
+    IdentityStore before = states.before.identitiesIn(write.mount().storagePrefix());
     List<String> keptPolicies =
-        states
-            .before
-            .identitiesIn(write.mount().storagePrefix())
-            .findWithSameName(removedIdentity)
-            .map(Identity::policies)
-            .orElse(List.of());
+        before.findWithSameName(removedIdentity).map(Identity::policies).orElse(List.of());
     return SideEffect.LOSES_POLICIES.noteListIfAny(
         removedIdentity.policies().stream()
             .filter(policy -> !keptPolicies.contains(policy))
@@ -221,12 +200,7 @@ public final class IdentityDifferences {
 
   private String nameOf(WantedWrite.EntityOrGroup write, String id) {
     String prefix = write.mount().storagePrefix();
-    return states
-        .before
-        .identitiesIn(prefix)
-        .get(id)
-        .or(() -> states.now.identitiesIn(prefix).get(id))
-        .map(Identity::name)
-        .orElse(id);
+    Optional<Identity> old = states.before.identitiesIn(prefix).get(id);
+    return old.or(() -> states.now.identitiesIn(prefix).get(id)).map(Identity::name).orElse(id);
   }
 }

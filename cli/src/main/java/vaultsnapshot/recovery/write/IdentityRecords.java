@@ -26,26 +26,15 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
 public final class IdentityRecords {
   private final SnapshotMounts older;
 
-  /**
-   * The storage prefixes of the {@code identity/} mounts whose entities and groups are written
-   * during the pause.
-   */
+  /** The {@code identity/} mounts whose entities and groups are written during the pause. */
   private final Set<String> prefixesWrittenInPause = new HashSet<>();
 
-  /**
-   * The entities' TOTP keys for login MFA in the snapshot being recovered from, by storage key.
-   * Vault stores them separately from the entities.
-   */
+  /** The old keys for login MFA, by storage key. Vault stores them separately from entities. */
   private final Map<String, byte[]> oldTotpKeys;
 
   private final Map<String, byte[]> currentTotpKeys;
 
-  /**
-   * Decides which namespaces need a pause for their entities and groups.
-   *
-   * @param pausesAnyway whether to write all entities and groups during the pause, because the run
-   *     pauses for other items anyway
-   */
+  /** If the run {@code pausesAnyway}, all entities and groups are written during the pause. */
   public IdentityRecords(
       SnapshotMounts older, SnapshotMounts fresh, List<WantedWrite> writes, boolean pausesAnyway)
       throws IOException {
@@ -76,10 +65,7 @@ public final class IdentityRecords {
         .allMatch(alias -> currentAliases.stream().anyMatch(alias::isSame));
   }
 
-  /**
-   * Returns what the pause must write for this entity or group, or empty content if it is written
-   * through the API.
-   */
+  /** Returns empty content if this entity or group is written through the API. */
   public PauseContent pauseContentOf(WantedWrite.EntityOrGroup write) {
     if (!prefixesWrittenInPause.contains(write.mount().storagePrefix())) {
       return PauseContent.NOTHING;
@@ -121,10 +107,7 @@ public final class IdentityRecords {
         .toList();
   }
 
-  /**
-   * Returns the entity and group IDs, and the references to IDs, that these writes together add and
-   * remove.
-   */
+  /** Returns the IDs, and the references to IDs, that these writes together add and remove. */
   public static ReferenceChange referenceChangeOf(List<WantedWrite.EntityOrGroup> writes) {
     List<Identity> currentIdentities =
         writes.stream().flatMap(write -> write.current().stream()).toList();

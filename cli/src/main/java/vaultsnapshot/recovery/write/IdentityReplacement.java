@@ -12,22 +12,13 @@ import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 
-/**
- * Compares a recovered entity or group with the one of the same name that it replaces.
- *
- * @param currentIdentities the cluster's entities and groups before the run
- * @param identitiesAfterRun the same after all of the run's writes
- */
+/** Compares a recovered entity or group with the one of the same name that it replaces. */
 record IdentityReplacement(IdentityStore currentIdentities, IdentityStore identitiesAfterRun) {
   /** These fields hold IDs, which differ even if the members and groups have the same names. */
   private static final Set<String> ID_FIELDS =
       Set.of("members", "parent_groups", Identity.ALIAS_IDS_FIELD);
 
-  /**
-   * Returns what the replacement takes away and what it adds.
-   *
-   * @param describeAlias turns an alias into a text with its auth method's path
-   */
+  /** Returns what replacing {@code current} takes away, and what it adds. */
   List<FieldDiff> compare(
       Identity current, Identity original, UnaryOperator<String> describeAlias) {
     List<FieldDiff> fields = new ArrayList<>();

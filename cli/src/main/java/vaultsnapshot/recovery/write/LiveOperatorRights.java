@@ -35,17 +35,11 @@ import vaultsnapshot.vault.DataApi;
  * @param older the snapshot that the data is recovered from
  */
 public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements OperatorRights {
-  /**
-   * The maximum number of paths in one capabilities request. OpenBao limits the number of JSON
-   * strings in a request.
-   */
+  /** OpenBao limits the number of JSON strings in a request. */
   private static final int PATHS_PER_REQUEST = 500;
 
   /**
-   * An API path that a planned change uses.
-   *
-   * @param writeCapabilities the capabilities that allow the write, of which the token needs any
-   *     one. Empty if the change only reads this path
+   * An API path that a change uses. A write needs any one of the capabilities; a read lists none.
    */
   private record Endpoint(String path, Set<String> writeCapabilities) {}
 

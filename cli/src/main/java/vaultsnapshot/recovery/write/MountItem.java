@@ -64,10 +64,7 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean belongsTo
         .toList();
   }
 
-  /**
-   * Describes the recovery of a whole mount for the plan. For an auth method, the description lists
-   * the users and roles that can log in again.
-   */
+  /** For an auth method, the result also lists the users and roles that can log in again. */
   public static Difference describeMountRecovery(
       SnapshotMounts snapshot, NamespacedMount mount, List<MountItem> leftOutItems)
       throws IOException {

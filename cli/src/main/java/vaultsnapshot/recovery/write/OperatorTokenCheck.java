@@ -68,10 +68,7 @@ public final class OperatorTokenCheck {
     this.losesTokens = losesTokens;
   }
 
-  /**
-   * Returns the reasons why the token would stop working in the middle of the run, or an empty list
-   * if it stays valid.
-   */
+  /** Returns the reasons why the token would stop working in the middle of the run. */
   List<Note> findRevocationRisks() throws IOException {
     return withOtherTokenAdvice(revocationNotes());
   }
@@ -119,10 +116,7 @@ public final class OperatorTokenCheck {
 
   /**
    * Returns the policies that the token gains, and that would keep it from ending the pause. A
-   * token still names a deleted policy, so it gets the recreated one at once.
-   *
-   * @param currentPolicies the token's policies now
-   * @param policiesAfterPause the token's policies after the pause's writes
+   * token still names a deleted policy, so it gains the recreated one at once.
    */
   private List<Note> findEndOfPauseRisks(
       Set<PolicyName> currentPolicies,
@@ -201,10 +195,7 @@ public final class OperatorTokenCheck {
         .toList();
   }
 
-  /**
-   * Returns the reasons why the token would stop working if these writes were made through the API.
-   * Such writes never delete an entity, so the only reason is that they disable the token's entity.
-   */
+  /** API writes never delete an entity, so their only risk is to disable the token's entity. */
   static List<Note> findDisabledEntityRisks(
       OperatorAccess operator, List<WantedWrite.EntityOrGroup> writes) {
     return withOtherTokenAdvice(

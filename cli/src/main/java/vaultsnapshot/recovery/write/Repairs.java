@@ -42,44 +42,21 @@ import vaultsnapshot.vault.DataApi;
  * a CA, a password rotation for a static role, and a check-in for an LDAP library. The need is
  * determined from the cluster's current state, so {@code recover} and {@code undo} both finish what
  * an interrupted run began.
+ *
+ * @param fresh a snapshot of the running cluster, if the run took one. Every run that can recover
+ *     static roles or LDAP libraries does
+ * @param hasOutdatedPassword tests whether a static role's password in the snapshot is known to be
+ *     outdated. Such a role is rotated even if it lacks the marker that a pause adds
  */
-public final class Repairs {
+public record Repairs(
+    SnapshotMounts older,
+    LiveMounts liveMounts,
+    Optional<SnapshotMounts> fresh,
+    BiPredicate<NamespacedMount, ItemRef> isChosen,
+    Predicate<StoredItem> hasOutdatedPassword) {
   private static final String ISSUER_PREFIX = "config/issuer/";
 
-  private final SnapshotMounts older;
-  private final LiveMounts liveMounts;
-  private final Optional<SnapshotMounts> fresh;
-  private final BiPredicate<NamespacedMount, ItemRef> isChosen;
-  private final Predicate<StoredItem> hasOutdatedPassword;
-
-  /**
-   * Creates a search for the repairs that items from the snapshot {@code older} need.
-   *
-   * @param fresh a fresh snapshot of the running cluster, if the run took one. Every run that can
-   *     recover static roles or LDAP libraries does
-   * @param isChosen tests whether the user's selection includes an item of the snapshot
-   * @param hasOutdatedPassword tests whether a static role's password in the snapshot is known to
-   *     be outdated. Such a role is rotated even if its record lacks the marker that a pause adds
-   *     to recovered static roles
-   */
-  public Repairs(
-      SnapshotMounts older,
-      LiveMounts liveMounts,
-      Optional<SnapshotMounts> fresh,
-      BiPredicate<NamespacedMount, ItemRef> isChosen,
-      Predicate<StoredItem> hasOutdatedPassword) {
-    this.older = older;
-    this.liveMounts = liveMounts;
-    this.fresh = fresh;
-    this.isChosen = isChosen;
-    this.hasOutdatedPassword = hasOutdatedPassword;
-  }
-
-  /**
-   * Returns the repairs that the selected items in these mounts need.
-   *
-   * @param mounts the mounts to search, as they are in the snapshot being recovered from
-   */
+  /** Searches the selected items in these mounts of the snapshot being recovered from. */
   public List<WantedWrite.Repair> find(Collection<NamespacedMount> mounts)
       throws IOException, InterruptedException {
     StorageKeyParser keyParser = new StorageKeyParser(older.snapshot());
@@ -105,7 +82,6 @@ public final class Repairs {
     return repairs;
   }
 
-  /** Describes a repair for the plan that the user reviews. */
   public static Difference differenceOf(WantedWrite.Repair repair) {
     SideEffect effect =
         switch (repair) {
@@ -173,10 +149,7 @@ public final class Repairs {
     return repairs;
   }
 
-  /**
-   * Returns whether the response of an unauthenticated PKI endpoint has a value for a field. For a
-   * missing issuer or CRL, Vault responds with status 500 or an empty field.
-   */
+  /** For a missing issuer or CRL, these unauthenticated endpoints return 500 or an empty field. */
   private static boolean responseHasField(LiveMount mount, String path, String field)
       throws IOException, InterruptedException {
     JsonObject response = mount.api().readRaw(mount.path() + path).json().orElse(Json.of());
@@ -235,22 +208,16 @@ public final class Repairs {
     return items;
   }
 
-  /**
-   * Returns a mount's items under a storage prefix, keyed by the part of the storage key that
-   * follows the prefix.
-   */
+  /** Returns all of a mount's items under a storage prefix, by the rest of their storage key. */
   private static Map<String, StoredItem> readItems(
       SnapshotMounts snapshot, StorageKeyParser keyParser, NamespacedMount mount, String prefix)
       throws IOException {
     Map<String, StoredItem> items = new TreeMap<>();
-    StoredItem.find(
-            snapshot.snapshot(),
-            keyParser,
-            List.of(snapshot.storagePrefixOf(mount) + prefix),
-            (_, _) -> true)
-        .values()
-        .forEach(
-            item -> items.put(item.parsedKey().relativeKey().substring(prefix.length()), item));
+    List<String> prefixes = List.of(snapshot.storagePrefixOf(mount) + prefix);
+    for (StoredItem item :
+        StoredItem.find(snapshot.snapshot(), keyParser, prefixes, (_, _) -> true).values()) {
+      items.put(item.parsedKey().relativeKey().substring(prefix.length()), item);
+    }
     return items;
   }
 

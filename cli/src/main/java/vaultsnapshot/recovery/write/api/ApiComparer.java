@@ -20,8 +20,6 @@ import vaultsnapshot.recovery.snapshot.products.TransitBackups;
 /**
  * Compares single items from a snapshot with the running cluster that the snapshot was taken from.
  * Each comparison includes an action that writes the item through the API.
- *
- * @param liveMount the running cluster's mount that contains the items
  */
 public record ApiComparer(LiveMount liveMount, SourceAndTargetProducts products) {
   private static final Map<String, Pattern> SUPPORTED_KEYS_BY_KIND =
@@ -30,20 +28,13 @@ public record ApiComparer(LiveMount liveMount, SourceAndTargetProducts products)
           "transit", Pattern.compile("(?s)policy/.+"),
           "pki", Pattern.compile("(?s)role/.+|urls|config/(crl|cluster)"));
 
-  /**
-   * Returns whether {@link #compare} supports an item, given its mount and its main storage record.
-   */
+  /** Returns whether {@link #compare} supports the item that has this main storage record. */
   public static boolean supports(Mount mount, ParsedStorageKey parsedKey) {
     Pattern supportedKeys = SUPPORTED_KEYS_BY_KIND.get(ItemTable.kindOf(mount));
     return supportedKeys != null && supportedKeys.matcher(parsedKey.relativeKey()).matches();
   }
 
-  /**
-   * Compares an item from a snapshot with the same item in the running cluster.
-   *
-   * @param item the stored item, or empty for settings that have no storage record and so have
-   *     their default values
-   */
+  /** {@code item} is empty for settings that have no storage record, and so have their defaults. */
   public LiveComparison compare(ParsedStorageKey parsedKey, Optional<StoredItem> item)
       throws IOException, InterruptedException {
     String name = parsedKey.itemName();
@@ -71,12 +62,7 @@ public record ApiComparer(LiveMount liveMount, SourceAndTargetProducts products)
         products.isTargetOpenBao());
   }
 
-  /**
-   * Compares the wanted settings of a mount, a KV v2 engine or autopilot with those in the running
-   * cluster.
-   *
-   * @param fields the wanted settings, in the form in which {@code diff} compares them
-   */
+  /** Compares the settings of a mount, a KV v2 engine or autopilot, in {@code diff}'s format. */
   public LiveComparison compareSettings(RecordType type, NamespacedMount mount, JsonObject fields)
       throws IOException, InterruptedException {
     if (type.form() == RecordType.RecordFormat.TUNING) {

@@ -34,19 +34,15 @@ public record ApiItem(
   @FunctionalInterface
   public interface Comparer {
     /**
-     * Compares the item with the running cluster.
-     *
-     * @param targetPath the path to compare with, relative to the mount in the running cluster. It
-     *     differs from the item's name if the user recovers to another path with {@code --to}
+     * Compares the item with a path in the live mount, which is its name unless {@code --to} is
+     * used.
      */
     LiveComparison compare(String targetPath) throws IOException, InterruptedException;
   }
 
   /**
-   * Returns a copy of this item whose comparisons also report fields that can't be recovered.
-   *
-   * @param omissionNotes supplies the notes about those fields, which must be derived from the
-   *     snapshot alone
+   * Returns a copy whose comparisons also report fields that can't be recovered. The notes must be
+   * derived from the snapshot alone, because they are also used if the mount doesn't exist yet.
    */
   public ApiItem withOmissions(LazyContent<List<Note>> omissionNotes) {
     return new ApiItem(

@@ -20,22 +20,13 @@ import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.tasks.Receiver;
 
-/**
- * Compares and writes an item that the API represents as one JSON object, such as a role, a policy
- * or a group of settings.
- */
+/** Compares and writes an item that is one JSON object in the API, such as a role or a policy. */
 public final class JsonItem {
   private final JsonObject wanted;
   private final FieldRules rules;
   private final Set<String> fieldsAbsentWhenUnset = new HashSet<>();
 
-  /**
-   * Creates an item with the state to recover.
-   *
-   * @param wanted the item from the snapshot, converted to the API's format
-   * @param rules the rules for comparing fields. They must ignore the fields that the server
-   *     computes
-   */
+  /** {@code wanted} has the API's format. The rules must ignore fields that the server computes. */
   public JsonItem(JsonObject wanted, FieldRules rules) {
     this.wanted = wanted;
     this.rules = rules;
@@ -126,9 +117,6 @@ public final class JsonItem {
     return body;
   }
 
-  /**
-   * Returns the wanted fields, without those that this server version or product doesn't support.
-   */
   private JsonObject wantedFieldsSupportedBy(JsonObject live) {
     JsonObject supportedFields = wanted.deepCopy();
     supportedFields

@@ -41,10 +41,6 @@ public record KvVersionLimits(
   private static final ServerVersion LAST_WHERE_HIGHER_LIMIT_WINS =
       new ServerVersion(true, Optional.empty()).withReportedVersion("2.7.2");
 
-  /**
-   * Returns whether these changed fields include {@code max_versions} or {@code
-   * delete_version_after}.
-   */
   public static boolean includesLimitField(List<FieldDiff> fields) {
     return fields.stream().map(FieldDiff::name).anyMatch(FIELD_NAMES::contains);
   }
@@ -70,10 +66,7 @@ public record KvVersionLimits(
     return lifetimeText(wantedSettings, engineConfig).map(SideEffect.DELETED_AFTER::note);
   }
 
-  /**
-   * Returns how long after its creation Vault deletes a new version, or empty if it never does.
-   * This is the shorter of the secret's and the engine's {@code delete_version_after}.
-   */
+  /** Returns the shorter of the two {@code delete_version_after}, or empty if none applies. */
   public static Optional<Duration> versionLifetime(JsonObject own, JsonObject engineConfig) {
     return lifetimeText(own, engineConfig).map(KvVersionLimits::parseDuration);
   }
@@ -112,11 +105,7 @@ public record KvVersionLimits(
     return engineConfig.isEmpty() ? hasLimitOfOne() : effectiveMaxVersions(wantedSettings) == 1;
   }
 
-  /**
-   * Returns whether the current version is known to survive the write of a new one.
-   *
-   * @param readServerVersion reads the server's version, which is rarely needed
-   */
+  /** Unlike {@code !losesCurrentVersion()}, this is false whenever the outcome is uncertain. */
   public boolean surelyKeepsCurrentVersion(Task<ServerVersion> readServerVersion)
       throws IOException, InterruptedException {
     if (hasLimitOfOne() || isMaxVersionsUnknown()) {
@@ -131,10 +120,7 @@ public record KvVersionLimits(
         || (version.number().isPresent() && !LAST_WHERE_HIGHER_LIMIT_WINS.isOlderThan(version));
   }
 
-  /**
-   * Returns a warning if the write changes the effective {@code max_versions} to less than the
-   * number of versions that the secret has.
-   */
+  /** Warns if the write changes the limit to fewer versions than the secret has. */
   public Optional<Note> loweredLimitWarning(int versionCount) {
     return effectiveMaxVersions(wantedSettings) != effectiveMaxVersions(currentSettings)
             && versionCount > effectiveMaxVersions(wantedSettings)
@@ -142,10 +128,7 @@ public record KvVersionLimits(
         : Optional.empty();
   }
 
-  /**
-   * Returns a note that lists the old versions that {@code max_versions} removes when a new version
-   * is written. Versions that are already destroyed aren't listed.
-   */
+  /** Lists the undestroyed versions that {@code max_versions} removes when a new one is written. */
   public List<Note> evictionNotes(
       long currentVersion, int versionCount, LongPredicate isDestroyed) {
     // If the token can't read the engine's max_versions, infer it: when older versions are already
@@ -176,10 +159,7 @@ public record KvVersionLimits(
     return maxVersions(own, engineConfig);
   }
 
-  /**
-   * Returns how many versions a secret keeps: the higher of the secret's and the engine's {@code
-   * max_versions}, or Vault's default if neither is set.
-   */
+  /** Returns the higher of the two {@code max_versions}, or Vault's default if neither is set. */
   public static long maxVersions(JsonObject own, JsonObject engineConfig) {
     long limit =
         Stream.of(own, engineConfig)
