@@ -23,10 +23,9 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * The items that an incident created, and that its undo keeps. Users delete items by the listed
- * paths, so a revert lists current names, and omits deleted items.
- *
- * @param freshSnapshot a fresh snapshot of the cluster
+ * Lists the items that an incident created, which its undo keeps. Users delete them by the listed
+ * paths, so an entity or group appears under its current name, or not at all if it is gone. If the
+ * incident is an earlier {@code recover} or {@code undo}, other deleted items are omitted too.
  */
 record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot freshSnapshot) {
   /** In these formats, each item has its own storage key, so a missing key means a deletion. */
@@ -35,21 +34,22 @@ record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot fr
 
   /** Returns the current paths of the created items that match the selection. */
   List<FullPath> pathsSelectedBy(UndoSelection selection) throws IOException {
-    boolean isRevert = states.mode.revertsEarlierRun();
+    boolean revertsRun = states.mode.revertsEarlierRun();
     // What a run created can still grant access, even if it is excluded from the revert.
-    UndoSelection selectionToList = isRevert ? selection.withoutExclusions() : selection;
+    UndoSelection selectionToList = revertsRun ? selection.withoutExclusions() : selection;
     List<ChangedItem> createdItems =
         changes.stream()
             .filter(
                 item -> item.change().kind() == Change.Kind.ADDED && !item.change().createdAgain())
             .toList();
-    Set<String> deletedKeys = isRevert ? findDeletedKeys(createdItems) : Set.of();
+    Set<String> deletedKeys = revertsRun ? findDeletedKeys(createdItems) : Set.of();
     Map<FullPath, Optional<FullPath>> currentIdentityPaths = currentPathsOfIdentities();
     return createdItems.stream()
         .filter(item -> !deletedKeys.contains(item.parsedKey().storageKey()))
+        // List each item once, even if it has several paths.
         .flatMap(item -> item.paths().stream().sorted().limit(1))
         .map(FullPath::new)
-        .filter(path -> selectionToList.selects(ItemRef.of("", path)))
+        .filter(path -> selectionToList.selects(ItemRef.of(/* id= */ "", path)))
         .flatMap(path -> currentIdentityPaths.getOrDefault(path, Optional.of(path)).stream())
         .toList();
   }
@@ -69,33 +69,29 @@ record AddedItems(List<ChangedItem> changes, ThreeStates states, OpenSnapshot fr
             .filter(parsedKey -> FORMS_WITH_KEY_PER_ITEM.contains(parsedKey.type().form()))
             .filter(parsedKey -> prefixes.contains(parsedKey.mountStoragePrefix()))
             .map(ParsedStorageKey::storageKey)
-            .collect(Collectors.toCollection(HashSet::new));
-    KnownDamage.unfiltered(freshSnapshot).scan(Set.copyOf(keys), (key, _) -> keys.remove(key));
-    return keys;
+            .collect(Collectors.toSet());
+    Set<String> existingKeys = new HashSet<>();
+    KnownDamage.unfiltered(freshSnapshot).scan(keys, (key, _) -> existingKeys.add(key));
+    return keys.stream().filter(key -> !existingKeys.contains(key)).collect(Collectors.toSet());
   }
 
-  /**
-   * Maps the path of each entity and group after the incident to its current path, which is empty
-   * if it was deleted and not recreated. An identity that existed before the incident, and has
-   * since taken the name, doesn't count as recreated.
-   */
+  /** Maps each identity's path after the incident to its current one, or to empty if it is gone. */
   private Map<FullPath, Optional<FullPath>> currentPathsOfIdentities() {
     Map<FullPath, Optional<FullPath>> paths = new HashMap<>();
     for (MountState mount : states.after.mounts().values()) {
-      IdentityStore identitiesBefore = states.before.identitiesIn(mount.storagePrefix());
-      IdentityStore identitiesNow = states.now.identitiesIn(mount.storagePrefix());
       for (Identity identity : states.after.identitiesIn(mount.storagePrefix()).all()) {
-        paths.put(
-            mount.path().resolve(identity.path()),
-            identitiesNow
-                .get(identity.id())
-                .or(() ->
-                    identitiesNow
-                        .findWithSameName(identity)
-                        .filter(other -> identitiesBefore.get(other.id()).isEmpty()))
-                .map(currentIdentity -> mount.path().resolve(currentIdentity.path())));
+        Optional<String> currentPath = findCurrent(identity, mount).map(Identity::path);
+        paths.put(mount.path().resolve(identity.path()), currentPath.map(mount.path()::resolve));
       }
     }
     return paths;
+  }
+
+  /** An identity from before the incident that has since taken the name isn't a recreated one. */
+  private Optional<Identity> findCurrent(Identity identity, MountState mount) {
+    IdentityStore before = states.before.identitiesIn(mount.storagePrefix());
+    IdentityStore now = states.now.identitiesIn(mount.storagePrefix());
+    return now.get(identity.id())
+        .or(() -> now.findWithSameName(identity).filter(other -> before.get(other.id()).isEmpty()));
   }
 }

@@ -81,7 +81,7 @@ final class ApiWritePlanner {
   private Difference describeUpdate(
       WantedWrite.KvSecret secret, SecretState now, KvVersionLimits limits)
       throws IOException, InterruptedException {
-    List<FieldDiff> settings =
+    List<FieldDiff> settingDiffs =
         FieldDiffs.between(SecretState.FIELD_RULES, now.settings(), secret.settings());
     List<FieldDiff> fields = new ArrayList<>();
     if (secret.revertsValue() && hasCurrentValue(now)) {
@@ -89,17 +89,18 @@ final class ApiWritePlanner {
           FieldDiffs.betweenSecrets(
               now.entryHashes(), secret.old().entryHashes(), Integer::equals));
     }
-    fields.addAll(settings);
+    fields.addAll(settingDiffs);
 
     List<Note> remarks = new ArrayList<>(describeLosses(secret, now, limits));
     destroyedVersionNote(secret).ifPresent(remarks::add);
-    if (!hasCurrentValue(now) && fields.isEmpty() && !hasVersions(now)) {
+    boolean hasOnlyMetadata = !hasCurrentValue(now) && !hasVersions(now);
+    if (hasOnlyMetadata && fields.isEmpty()) {
       remarks.add(SideEffect.HAS_NO_VERSION.note());
     }
     limits.expiryNote().filter(_ -> secret.revertsValue()).ifPresent(remarks::add);
 
     State state = secret.revertsValue() && !hasCurrentValue(now) ? State.MISSING : State.DIFFERENT;
-    boolean keepsHistory = settings.isEmpty() && keepsCurrentValue(now, limits);
+    boolean keepsHistory = settingDiffs.isEmpty() && keepsCurrentValue(now, limits);
     return Difference.of(state, remarks)
         .withFields(state, fields)
         .withEffectOnHistory(keepsHistory)

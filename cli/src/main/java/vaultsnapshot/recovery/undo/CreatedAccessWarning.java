@@ -19,8 +19,8 @@ import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 import vaultsnapshot.recovery.write.api.Policies;
 
 /**
- * Warns that a revert can widen the access that its run created, for example by removing a {@code
- * deny} rule. Such a change isn't skipped, because everyone else needs it reverted.
+ * Warns that undoing a {@code recover} or {@code undo} can widen the access of items that it
+ * created, for example by removing a {@code deny} rule. Others need that change, so it is made.
  */
 final class CreatedAccessWarning {
   /** The fields of a user, role or mapping that decide which policies a login gets. */
@@ -49,10 +49,12 @@ final class CreatedAccessWarning {
                     || isPolicy(path, mounts)
                     || isInMatchingMount(path, mounts, Mount::isAuthMethod))
             .toList();
-    return createdPaths.isEmpty()
-            || revertPlan.changes().stream().noneMatch(change -> changesAccessRules(change, mounts))
-        ? List.of()
-        : List.of(PlanNotice.CREATED_ACCESS_MAY_WIDEN.noteAbout(createdPaths));
+    boolean mayWiden =
+        !createdPaths.isEmpty()
+            && revertPlan.changes().stream().anyMatch(change -> changesAccessRules(change, mounts));
+    return mayWiden
+        ? List.of(PlanNotice.CREATED_ACCESS_MAY_WIDEN.noteAbout(createdPaths))
+        : List.of();
   }
 
   /** Any change to an identity counts: a member who leaves a group loses its denials. */

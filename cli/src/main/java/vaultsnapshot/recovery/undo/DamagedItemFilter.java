@@ -20,15 +20,14 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /** Keeps items with damaged records out of the merge, which would treat them as deleted. */
 final class DamagedItemFilter {
+  /**
+   * The items to report. Damage in the cluster counts only where the incident changed something.
+   */
   private final Set<UnreadableItem> damagedIncidentItems;
+
   private final Set<UnreadableItem> allDamagedItems;
 
-  /**
-   * Collects the damaged items in the incident's two snapshots and in the running cluster.
-   *
-   * @param unreadableInSnapshots the items that are unreadable in the snapshot from before the
-   *     incident or in the one from after it
-   */
+  /** {@code unreadableInSnapshots} are the damaged items of the incident's two snapshots. */
   DamagedItemFilter(
       List<UnreadableItem> unreadableInSnapshots,
       List<ChangedItem> changes,
@@ -37,8 +36,9 @@ final class DamagedItemFilter {
       throws IOException {
     damagedIncidentItems = new LinkedHashSet<>(unreadableInSnapshots);
     allDamagedItems = new HashSet<>(unreadableInSnapshots);
-    for (UnreadableItem item :
-        new UnreadableItems(olderSnapshot, List.of(KnownDamage.hiddenIn(freshSnapshot))).all()) {
+    // The older snapshot translates the cluster's damaged records into the paths that undo uses.
+    KnownDamage clusterDamage = KnownDamage.hiddenIn(freshSnapshot);
+    for (UnreadableItem item : new UnreadableItems(olderSnapshot, List.of(clusterDamage)).all()) {
       allDamagedItems.add(item);
       if (changes.stream().anyMatch(change -> touches(change, item))) {
         damagedIncidentItems.add(item);
@@ -46,6 +46,7 @@ final class DamagedItemFilter {
     }
   }
 
+  /** Returns whether the change is to the damaged item, or to a mount that contains it. */
   private static boolean touches(ChangedItem change, UnreadableItem item) {
     return change.paths().stream()
         .anyMatch(path ->
@@ -76,10 +77,8 @@ final class DamagedItemFilter {
     List<UnrevertedChange> unrevertedChanges = new ArrayList<>();
     for (UnreadableItem damagedItem : damagedIncidentItems) {
       ItemRef item = ItemRef.of(damagedItem.path(), new FullPath(damagedItem.path()));
-      if (selection.selects(item)
-          || (item.path().isPrefix()
-              && selection.selectsPartOf(item.path())
-              && !selection.excludes(item))) {
+      boolean isPartlySelected = item.path().isPrefix() && selection.selectsPartOf(item.path());
+      if (selection.selects(item) || (isPartlySelected && !selection.excludes(item))) {
         unrevertedChanges.add(
             new UnrevertedChange(item, MergeSkipReason.of(damagedItem), List.of()));
       }

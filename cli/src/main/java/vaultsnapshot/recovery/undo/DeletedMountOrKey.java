@@ -139,6 +139,7 @@ public final class DeletedMountOrKey {
 
   private boolean isPresentIn(Set<String> mountPrefixes, Map<String, byte[]> records) {
     if (transitKey.isEmpty()) {
+      // A mount's ID is its storage prefix.
       return item.ids().stream().anyMatch(mountPrefixes::contains);
     }
     byte[] record = records.get(item.parsedKey().storageKey());

@@ -32,7 +32,7 @@ record FollowUpFinder(
 
   /** Returns the deleted CAs that their parent has since revoked. A revocation can't be undone. */
   List<UnrevertedChange> findRevokedCas() throws IOException, InterruptedException {
-    LiveMounts liveMounts = new LiveMounts(DataApi.of(cluster.session(), ""));
+    LiveMounts liveMounts = new LiveMounts(DataApi.of(cluster.session(), /* namespace= */ ""));
     Set<ItemRef> revokedIssuers =
         PkiIssuerChecks.findRevoked(
                 olderMounts, olderMounts.all(), this::isSelectedAndDeleted, liveMounts)
@@ -60,7 +60,7 @@ record FollowUpFinder(
     Repairs repairs =
         new Repairs(
             olderMounts,
-            new LiveMounts(DataApi.of(cluster.session(), "")),
+            new LiveMounts(DataApi.of(cluster.session(), /* namespace= */ "")),
             Optional.of(cluster.mounts()),
             (mount, item) -> mayNeedFollowUp(mount, item, extendsToPresent),
             role -> hasLostPassword(role, extendsToPresent));
@@ -69,6 +69,7 @@ record FollowUpFinder(
 
   private boolean mayNeedFollowUp(NamespacedMount mount, ItemRef item, boolean extendsToPresent) {
     if (extendsToPresent) {
+      // Any mount may have been deleted, and already recovered by an interrupted undo.
       return selection.wantsItemOfDeletedMount(mount.path(), item);
     }
     return isSelectedAndDeleted(mount, item)
@@ -83,7 +84,8 @@ record FollowUpFinder(
   /** Returns whether the incident deleted this static role or rotated its password. */
   private boolean hasLostPassword(StoredItem role, boolean extendsToPresent) {
     if (extendsToPresent && !takesPartInMerge(role.id())) {
-      return false;
+      return false; // Unchanged roles get here too, and would look deleted because they aren't
+                    // read.
     }
     StoredItem roleAfterIncident = states.after.items().get(role.id());
     return roleAfterIncident == null || !Repairs.hasSameLastRotation(role, roleAfterIncident);

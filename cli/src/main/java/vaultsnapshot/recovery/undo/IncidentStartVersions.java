@@ -20,8 +20,9 @@ import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 
 /**
- * Finds the KV v2 versions that were current when an incident began, but are newer than its first
- * snapshot. The undo would write an older value, such as a retired password.
+ * Finds KV v2 versions that were written after the FROM snapshot, but before the user's start time.
+ * The undo writes the snapshot's older value, such as a retired password, so the CLI points out
+ * these versions.
  */
 final class IncidentStartVersions {
   private IncidentStartVersions() {}
@@ -29,48 +30,50 @@ final class IncidentStartVersions {
   /** Returns the versions that are readable now, and still will be after the plan. */
   static List<EarlierKvVersion> find(Incident incident, Plan plan, OpenSnapshot fresh)
       throws IOException {
-    Map<String, PlannedChange> candidates =
-        plan.changes().stream()
-            .filter(change ->
-                lastWriteTimeBefore(incident.window(), change).isPresent()
-                    && !change.replacesData()
-                    && !change.hasNote(SideEffect.IN_MOVED_MOUNT))
-            .collect(Collectors.toMap(change -> change.path().text(), change -> change));
-    Map<String, PlannedChange> changesByStorageKey = new HashMap<>();
-    for (ChangedItem item : incident.changes()) {
-      if (item.parsedKey().type().form() == RecordType.RecordFormat.KV_METADATA) {
-        item.paths().stream()
-            .filter(candidates::containsKey)
-            .forEach(path ->
-                changesByStorageKey.put(item.parsedKey().storageKey(), candidates.get(path)));
-      }
-    }
+    Map<String, PlannedChange> changesByKey = candidatesByStorageKey(incident, plan);
     List<EarlierKvVersion> versions = new ArrayList<>();
-    for (Map.Entry<String, byte[]> record :
-        fresh.readRecords(changesByStorageKey.keySet()).entrySet()) {
-      PlannedChange change = Objects.requireNonNull(changesByStorageKey.get(record.getKey()));
-      lastWriteTimeBefore(incident.window(), change)
-          .flatMap(KvMetadata.read(record.getKey(), record.getValue())::undeletedVersionWrittenAt)
-          .filter(number -> !evicts(change, number))
-          .ifPresent(number ->
-              versions.add(
-                  new EarlierKvVersion(
-                      incident.olderMounts().namespacePathOf(change.path().text()),
-                      change.path(),
-                      number,
-                      /* hasDeletionTime= */ false)));
+    for (Map.Entry<String, byte[]> record : fresh.readRecords(changesByKey.keySet()).entrySet()) {
+      PlannedChange change = Objects.requireNonNull(changesByKey.get(record.getKey()));
+      KvMetadata metadata = KvMetadata.read(record.getKey(), record.getValue());
+      Instant writtenAt = lastWriteTimeBefore(incident.window(), change).orElseThrow();
+      Optional<Long> version = metadata.undeletedVersionWrittenAt(writtenAt);
+      if (version.isPresent() && !evicts(change, version.get())) {
+        String namespace = incident.olderMounts().namespacePathOf(change.path().text());
+        versions.add(
+            new EarlierKvVersion(
+                namespace, change.path(), version.get(), /* hasDeletionTime= */ false));
+      }
     }
     return versions;
   }
 
-  /**
-   * Returns nothing if the incident didn't write the secret, or a later write would be replaced.
-   */
+  /** Omits writes that may destroy versions, and secrets in a moved mount, whose path changes. */
+  private static Map<String, PlannedChange> candidatesByStorageKey(Incident incident, Plan plan) {
+    Map<String, PlannedChange> changesByPath =
+        plan.changes().stream()
+            .filter(change -> lastWriteTimeBefore(incident.window(), change).isPresent())
+            .filter(change -> !change.replacesData() && !change.hasNote(SideEffect.IN_MOVED_MOUNT))
+            .collect(Collectors.toMap(change -> change.path().text(), change -> change));
+    Map<String, PlannedChange> changesByKey = new HashMap<>();
+    for (ChangedItem item : incident.changes()) {
+      if (item.parsedKey().type().form() == RecordType.RecordFormat.KV_METADATA) {
+        String key = item.parsedKey().storageKey();
+        item.paths().stream()
+            .filter(changesByPath::containsKey)
+            .forEach(path -> changesByKey.put(key, changesByPath.get(path)));
+      }
+    }
+    return changesByKey;
+  }
+
+  /** Returns the last write before the window, if the secret's newest write is inside it. */
   private static Optional<Instant> lastWriteTimeBefore(TimeWindow window, PlannedChange change) {
     List<Instant> times = change.writeTimes().instants();
-    return times.isEmpty() || window.excludes(times.getLast())
-        ? Optional.empty()
-        : times.reversed().stream().filter(window::excludes).findFirst();
+    if (times.isEmpty() || window.excludes(times.getLast())) {
+      return Optional.empty();
+    }
+    // The times ascend and the last is inside the window, so all that are outside precede it.
+    return times.reversed().stream().filter(window::excludes).findFirst();
   }
 
   private static boolean evicts(PlannedChange change, long version) {

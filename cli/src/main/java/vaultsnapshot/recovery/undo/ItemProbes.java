@@ -2,6 +2,7 @@ package vaultsnapshot.recovery.undo;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.util.Optional;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.apply.ChangedSincePlan;
@@ -72,17 +73,14 @@ record ItemProbes(Task<DataApi> apiSupplier, SnapshotMounts olderMounts, boolean
     JsonObject wantedFields = quota.wanted().fields();
     String livePath = systemMount.read(name).flatMap(live -> Json.text(live, "path")).orElse("");
     String path = Quotas.limitedPathOf(wantedFields);
+    Optional<String> plannedPath = quota.current().map(now -> Quotas.limitedPathOf(now.fields()));
     if (quota.limitedMount().isPresent()) {
       LiveMount mount =
           new LiveMounts(apiSupplier.run())
               .find(quota.limitedMount().get())
               .orElseThrow(ChangedSincePlan::new);
       path = mount.fullPath() + Quotas.pathSuffixOf(wantedFields);
-    } else if (quota
-        .current()
-        .filter(currentQuota ->
-            Quotas.limitedPathOf(currentQuota.fields()).equals(Quotas.limitedPathOf(wantedFields)))
-        .isPresent()) {
+    } else if (plannedPath.equals(Optional.of(path))) {
       path = livePath;
     }
     LiveComparison wantedComparison =

@@ -51,7 +51,6 @@ final class ItemWritePlanner {
    */
   PlannedWrite plan(WantedWrite.Item wantedWrite, boolean writesPoliciesInPause)
       throws IOException {
-    StoredItem item = wantedWrite.wantedOrCurrent();
     String path = wantedWrite.item().path().text();
     RecordComparison comparison =
         new RecordComparison(
@@ -62,6 +61,21 @@ final class ItemWritePlanner {
           comparison.withCurrentRenamedTo(
               name, new FullPath(path.substring(0, path.lastIndexOf('/') + 1) + name));
     }
+    Difference difference = describe(wantedWrite, comparison);
+
+    boolean usesApi =
+        canApiWriteExactly(wantedWrite)
+            && !(writesPoliciesInPause && isUnexpiredPolicy(wantedWrite));
+    PauseContent content =
+        usesApi ? PauseContent.NOTHING : pauseContentFor(wantedWrite, path, comparison);
+    return new PlannedWrite(
+        wantedWrite, difference, content, comparison.referenceChange(wantedWrite.mount()));
+  }
+
+  /** Returns what the write changes, with the problems for which it must be refused. */
+  private Difference describe(WantedWrite.Item wantedWrite, RecordComparison comparison)
+      throws IOException {
+    StoredItem item = wantedWrite.wantedOrCurrent();
     Difference difference = comparison.difference();
     if (difference.state() != Difference.State.MISSING) {
       // Drop the notes about what isn't reverted, such as credentials. The merge reports those
@@ -85,20 +99,10 @@ final class ItemWritePlanner {
                   ItemProblem.ERROR.note(
                       "This policy has expired, so it can't be recovered. To read it, run 'vault-snapshot open'.")));
     }
-    return new PlannedWrite(
-        wantedWrite,
-        difference,
-        canApiWriteExactly(wantedWrite)
-                && !(writesPoliciesInPause && isUnexpiredPolicy(wantedWrite))
-            ? PauseContent.NOTHING
-            : pauseContentFor(wantedWrite, path, comparison),
-        comparison.referenceChange(wantedWrite.mount()));
+    return difference;
   }
 
-  /**
-   * Returns whether the item is an ACL policy that hasn't expired. An expired policy is never
-   * written during a pause: it is left to the API write, which reports the expiry.
-   */
+  /** If an existing policy's old text has expired, it stays with the API write, which says so. */
   private static boolean isUnexpiredPolicy(WantedWrite.Item wantedWrite) {
     return Policies.isPolicy(wantedWrite.namespace(), wantedWrite.item().path())
         && !wantedWrite.wantedOrCurrent().mainPart().orElseThrow().isExpiredAt(Instant.now());

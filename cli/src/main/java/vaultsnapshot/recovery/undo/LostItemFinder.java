@@ -45,16 +45,16 @@ final class LostItemFinder {
     List<LostItem> lostItems = new ArrayList<>();
     for (MountState old : stateBefore.mounts().values()) {
       Optional<String> oldPrefix = Optional.of(old.storagePrefix());
-      boolean wasGone =
-          !stateAfter.mount(old.uuid()).map(MountState::storagePrefix).equals(oldPrefix);
-      if (wasGone
-          && freshMounts.byUuid(old.uuid()).map(freshMounts::storagePrefixOf).equals(oldPrefix)) {
+      Optional<String> prefixAfter = stateAfter.mount(old.uuid()).map(MountState::storagePrefix);
+      Optional<String> prefixNow = freshMounts.byUuid(old.uuid()).map(freshMounts::storagePrefixOf);
+      if (!prefixAfter.equals(oldPrefix) && prefixNow.equals(oldPrefix)) {
         lostItems.addAll(findIn(old));
       }
     }
     return lostItems;
   }
 
+  /** Reads both snapshots in key order, and compares their records without decrypting them. */
   private List<LostItem> findIn(MountState mount) throws IOException {
     List<LostItem> lostItems = new ArrayList<>();
     Namespace namespace = olderMounts.namespaceContaining(mount.mount());

@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.Remount;
 import vaultsnapshot.vault.DataApi;
 
-/** Moves mounts back to their old paths, even if they have swapped paths. */
+/** Moves mounts back, even if they swapped paths, and updates the quotas of those moved aside. */
 public record MountMoves(
     Task<DataApi> apiSupplier, CurrentCluster clusterAtPlanning, PauseContent pauseContent) {
   private record Move(
@@ -39,40 +39,49 @@ public record MountMoves(
             .filter(successor -> pauseContent.movedAsidePaths().containsKey(successor.uuid()))
             .ifPresent(successor -> steps.add(quotaUpdateStep(successor.mount(), write.change())));
         if (mount.waitsForMove()) {
+          // Its path is still taken during the pause, which recovers it at a temporary path.
           pendingMoves.add(
               new Move(
                   MountMerge.atTemporaryPath(mount.original()), mount.original(), write.change()));
         }
       }
     }
-    while (!pendingMoves.isEmpty()) {
-      Optional<Move> unblockedMove =
-          pendingMoves.stream().filter(move -> !isBlocked(move, pendingMoves)).findFirst();
-      // If the moves block each other in a cycle, move one mount to a temporary path first.
-      Move nextMove =
-          unblockedMove.orElseGet(() ->
-              pendingMoves.stream()
-                  .filter(move -> blocksAnotherMove(move, pendingMoves))
-                  .findFirst()
-                  .orElseThrow());
-      pendingMoves.remove(nextMove);
-      NamespacedMount target =
-          unblockedMove.isPresent()
-              ? nextMove.targetMount()
-              : MountMerge.atTemporaryPath(nextMove.targetMount());
-      steps.add(
-          WriteStep.of(
-              Phase.MOUNT_MOVES,
-              nextMove.currentMount().namespace(),
-              List.of(nextMove.change()),
-              () -> readMoveState(nextMove.currentMount(), target)));
-      if (unblockedMove.isEmpty()) {
-        pendingMoves.add(new Move(target, nextMove.targetMount(), nextMove.change()));
+    steps.addAll(orderMoves(pendingMoves));
+    return steps;
+  }
+
+  /** Empties {@code pending}, making each move only once its target path is free. */
+  private List<WriteStep> orderMoves(List<Move> pending) {
+    List<WriteStep> steps = new ArrayList<>();
+    while (!pending.isEmpty()) {
+      Optional<Move> unblocked =
+          pending.stream().filter(move -> !isBlocked(move, pending)).findFirst();
+      if (unblocked.isPresent()) {
+        pending.remove(unblocked.get());
+        steps.add(moveStep(unblocked.get(), unblocked.get().targetMount()));
+      } else {
+        // The moves block each other in a cycle, so move one mount to a temporary path first.
+        Move blocker =
+            pending.stream()
+                .filter(move -> blocksAnotherMove(move, pending))
+                .findFirst()
+                .orElseThrow();
+        NamespacedMount temporary = MountMerge.atTemporaryPath(blocker.targetMount());
+        pending.remove(blocker);
+        steps.add(moveStep(blocker, temporary));
+        pending.add(new Move(temporary, blocker.targetMount(), blocker.change()));
       }
     }
     return steps;
   }
 
+  private WriteStep moveStep(Move move, NamespacedMount target) {
+    NamespacedMount mount = move.currentMount();
+    WriteProbe probe = () -> readMoveState(mount, target);
+    return WriteStep.of(Phase.MOUNT_MOVES, mount.namespace(), List.of(move.change()), probe);
+  }
+
+  /** A move can block itself, such as one from {@code a/b/} to {@code a/}. */
   private static boolean isBlocked(Move move, List<Move> pendingMoves) {
     return pendingMoves.stream()
         .anyMatch(other -> other.currentMount().path().overlaps(move.targetMount().path()));

@@ -2,7 +2,6 @@ package vaultsnapshot.recovery.undo;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +13,7 @@ import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.IdIndexes;
 import vaultsnapshot.recovery.merge.MountMerge;
+import vaultsnapshot.recovery.merge.MountState;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.pause.PauseContent;
@@ -58,41 +58,60 @@ record MountWritePlanner(
     NamespacedMount original = wantedWrite.original();
     List<MountItem> leftOutItems = findLeftOutItems(wantedWrite);
     Difference difference = MountItem.describeMountRecovery(olderMounts, original, leftOutItems);
-    List<Note> remarks = new ArrayList<>();
-    Map<String, String> movedAsidePaths = new HashMap<>();
-    List<NamespacedMount> replacedMounts = new ArrayList<>();
-    Optional<MountHash> movedContentsHash = Optional.empty();
+    Displacement displacement = Displacement.NONE;
     if (wantedWrite.successor().isPresent()) {
-      NamespacedMount successor = wantedWrite.successor().get().mount();
-      difference = difference.asRecreated().withLiveValuesHashed(successor.uuid());
-      if (wantedWrite.successor().get().isNewAndEmpty()) {
-        replacedMounts.add(successor);
-        remarks.add(SideEffect.REPLACES_EMPTY_MOUNT.note(successor.entry().type()));
-      } else if (mayMoveAside(successor)) {
-        NamespacedMount renamedMount = successor.withPath(findFreePath(successor));
-        movedAsidePaths.put(successor.uuid(), renamedMount.entry().path());
-        remarks.add(SideEffect.MOVES_MOUNT_ASIDE.noteAbout(renamedMount.path()));
-        MountContents contents = new MountContents(freshMounts, successor);
-        remarks.addAll(SideEffect.MOVES_ITEMS_ASIDE.noteListIfAny(contents.itemPaths()));
-        movedContentsHash = Optional.of(contents.hash());
-      }
+      MountState occupant = wantedWrite.successor().get();
+      difference = difference.asRecreated().withLiveValuesHashed(occupant.mount().uuid());
+      displacement = planDisplacement(occupant);
     }
-    PauseContent pauseContent =
-        new PauseContent(
-            List.of(wantedWrite.waitsForMove() ? MountMerge.atTemporaryPath(original) : original),
-            leftOutItems.stream()
-                .flatMap(item -> item.storageKeys().stream())
-                .collect(Collectors.toSet()),
-            movedAsidePaths,
-            List.of(),
-            List.of());
 
+    // If another mount must move back first, this one waits at a temporary path: see MountMoves.
+    NamespacedMount target =
+        wantedWrite.waitsForMove() ? MountMerge.atTemporaryPath(original) : original;
+    Set<String> omittedKeys =
+        leftOutItems.stream()
+            .flatMap(item -> item.storageKeys().stream())
+            .collect(Collectors.toSet());
     return new PlannedWrite(
         wantedWrite,
-        difference.withRemarks(State.MISSING, remarks),
-        pauseContent,
-        idIndexes.changeOfWholeMount(original, replacedMounts),
-        movedContentsHash);
+        difference.withRemarks(State.MISSING, displacement.remarks()),
+        new PauseContent(
+            List.of(target),
+            omittedKeys,
+            displacement.movedAsidePaths(),
+            /* items= */ List.of(),
+            /* dependentChanges= */ List.of()),
+        idIndexes.changeOfWholeMount(original, displacement.replacedMounts()),
+        displacement.movedContentsHash());
+  }
+
+  /** What happens to the mount that now occupies a deleted mount's path. */
+  private record Displacement(
+      List<Note> remarks,
+      List<NamespacedMount> replacedMounts,
+      Map<String, String> movedAsidePaths,
+      Optional<MountHash> movedContentsHash) {
+    static final Displacement NONE =
+        new Displacement(List.of(), List.of(), Map.of(), Optional.empty());
+  }
+
+  private Displacement planDisplacement(MountState occupant) throws IOException {
+    NamespacedMount mount = occupant.mount();
+    if (occupant.isNewAndEmpty()) {
+      Note remark = SideEffect.REPLACES_EMPTY_MOUNT.note(mount.entry().type());
+      return new Displacement(List.of(remark), List.of(mount), Map.of(), Optional.empty());
+    }
+    if (!mayMoveAside(mount)) {
+      return Displacement.NONE; // It stays, and BlockerFinder reports the conflict.
+    }
+
+    NamespacedMount renamed = mount.withPath(findFreePath(mount));
+    MountContents contents = new MountContents(freshMounts, mount);
+    List<Note> remarks = new ArrayList<>();
+    remarks.add(SideEffect.MOVES_MOUNT_ASIDE.noteAbout(renamed.path()));
+    remarks.addAll(SideEffect.MOVES_ITEMS_ASIDE.noteListIfAny(contents.itemPaths()));
+    Map<String, String> newPaths = Map.of(mount.uuid(), renamed.entry().path());
+    return new Displacement(remarks, List.of(), newPaths, Optional.of(contents.hash()));
   }
 
   /** Returns the items that the user excluded, or didn't select while selecting others. */
@@ -102,10 +121,10 @@ record MountWritePlanner(
     if (wantsAll && !selection.excludesPartOf(path)) {
       return List.of();
     }
+    Predicate<MountItem> isWanted =
+        each -> wantsAll || each.belongsToWholeMount() || selection.selects(each.item());
     return MountItem.allOmittableIn(olderMounts, wantedWrite.original()).stream()
-        .filter(each ->
-            selection.excludes(each.item())
-                || !(wantsAll || each.belongsToWholeMount() || selection.selects(each.item())))
+        .filter(each -> selection.excludes(each.item()) || !isWanted.test(each))
         .toList();
   }
 

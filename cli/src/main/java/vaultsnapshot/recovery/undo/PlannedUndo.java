@@ -195,8 +195,8 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
   /**
    * Returns the paths that were changed or deleted in the cluster since the snapshot from before
    * the incident. The CLI uses them to suggest a command that overrides a conflict without
-   * reverting anything else. Before the writes, the list is only computed if the plan has a
-   * conflict, and is otherwise empty.
+   * reverting anything else. {@link #finalResult} replaces the list with the state after the
+   * writes. Until then, it is empty unless the plan has a conflict.
    */
   public List<FullPath> differingPaths() throws IOException {
     if (cachedDifferingPaths.isEmpty()
@@ -247,11 +247,16 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
       return false;
     }
     try {
-      SelectionCheck.requirePathsMatchChanges(
+      UndoSelection exclusion =
           new UndoSelection(
-              selection.namespace(), Set.of(), selection.exactPaths(), paths, Set.of(), Set.of()),
-          _ -> true,
-          inputs.incident());
+              selection.namespace(),
+              /* paths= */ Set.of(),
+              selection.exactPaths(),
+              /* excludedPaths= */ paths,
+              /* oldCredentialPaths= */ Set.of(),
+              /* unwritableIds= */ Set.of());
+      SelectionCheck.requirePathsMatchChanges(
+          exclusion, /* mayBeUnchanged= */ _ -> true, inputs.incident());
       return true;
     } catch (InvalidInputException unknownPath) {
       return false;
@@ -265,7 +270,8 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
    */
   public PlannedUndo replanWithSelection(UndoSelection newSelection)
       throws IOException, InterruptedException {
-    SelectionCheck.requirePathsMatchChanges(newSelection, _ -> true, inputs.incident());
+    SelectionCheck.requirePathsMatchChanges(
+        newSelection, /* mayBeUnchanged= */ _ -> true, inputs.incident());
     return planFor(inputs, newSelection.withPathsLeftOut(selection.droppedPaths()));
   }
 

@@ -17,10 +17,12 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * Translates the names that items have after an incident to those that {@code diff} prints. A path
- * that already names a change keeps that meaning, because two mounts can have swapped paths.
+ * Translates the paths that items have after an incident to the original ones, which {@code diff}
+ * prints. If {@code kv/} was moved to {@code new/}, the user may type {@code new/a} for {@code
+ * kv/a}. An original path always means itself, because two mounts can have swapped paths.
  */
 final class RenamedPaths {
+  /** The original path of each change, by every path that its item has had. */
   private final Map<FullPath, FullPath> originalPaths = new HashMap<>();
 
   /** The deleted items in moved mounts, by the paths that they would have now. */
@@ -44,7 +46,7 @@ final class RenamedPaths {
             // A mount's tuning also has the mount's path, but is a change of its own.
             .filter(path -> path.isPrefix() == originalPath.isPrefix())
             .forEach(path -> originalPaths.putIfAbsent(path, originalPath));
-        // A run lists its paths under their former names.
+        // The command that undoes a recover or undo already has the original paths.
         if (item.change().kind() == Change.Kind.DELETED && !mode.revertsEarlierRun()) {
           findPathInMovedMount(originalPath, older, after)
               .ifPresent(path -> deletedItemPaths.put(path, originalPath));
@@ -68,13 +70,15 @@ final class RenamedPaths {
     return deletedItemPaths.keySet();
   }
 
+  /** Translates {@code --paths}, and adds the deleted items that are named by a moved path. */
   UndoSelection toOriginalPaths(UndoSelection typed) {
     Set<FullPath> exactPaths = new HashSet<>();
     typed.exactPaths().forEach(line -> exactPaths.add(originalPaths.getOrDefault(line, line)));
     if (deletedItemPaths.isEmpty()) {
       return typed.withExactAndExcludedPaths(exactPaths, typed.excludedPaths());
     }
-    Set<FullPath> paths =
+    // Only a --path or --exclude that matches no change as typed can mean a moved path.
+    Set<FullPath> unmatchedSelections =
         unmatchedPaths(
             typed.paths(),
             changes.stream()
@@ -86,7 +90,8 @@ final class RenamedPaths {
     deletedItemPaths.forEach((currentPath, originalPath) -> {
       if (selects(unmatchedExclusions, currentPath)) {
         excludedPaths.add(originalPath);
-      } else if ((typed.exactPaths().contains(currentPath) || selects(paths, currentPath))
+      } else if ((typed.exactPaths().contains(currentPath)
+              || selects(unmatchedSelections, currentPath))
           && !selects(typed.excludedPaths(), currentPath)) {
         exactPaths.add(originalPath);
       }

@@ -67,14 +67,14 @@ final class SecretReader {
                   new SecretState(
                           engine.uuid(),
                           name,
-                          Optional.empty(),
-                          Map.of(),
-                          Json.of(),
-                          0,
-                          "",
-                          Optional.empty(),
-                          List.of(),
-                          0)
+                          /* valueHash= */ Optional.empty(),
+                          /* entryHashes= */ Map.of(),
+                          /* settings= */ Json.of(),
+                          /* version= */ 0,
+                          /* writtenAt= */ "",
+                          /* deletionTime= */ Optional.empty(),
+                          /* destroyedVersions= */ List.of(),
+                          /* versionCount= */ 0)
                       .withValue(parseValue(content.read())));
             }
           });

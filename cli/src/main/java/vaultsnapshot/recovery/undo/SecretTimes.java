@@ -34,7 +34,8 @@ final class SecretTimes {
           && item.change().at().isPresent()) {
         // Start with only the time of the last change, so that the plan can show it even if the
         // scan below can't determine the times of all changes.
-        WriteTimes lastChangeTime = new WriteTimes(List.of(item.change().at().get()), false);
+        WriteTimes lastChangeTime =
+            new WriteTimes(List.of(item.change().at().get()), /* areOutsideWindow= */ false);
         item.paths().forEach(path -> timesByPath.put(new FullPath(path), lastChangeTime));
         if (!item.change().createdAgain()) {
           candidates.put(item.parsedKey().storageKey(), item.parsedKey());

@@ -32,6 +32,8 @@ record SecretWrites(LiveMount engine, StepWriter writer) {
   /** From this many secrets, scanning the engine is faster than computing each storage key. */
   private static final int MIN_SECRETS_FOR_FULL_SCAN = 1_000;
 
+  private static final List<String> WHOLE_ENGINE = List.of("");
+
   void run(SnapshotMounts older, List<WantedWrite.KvSecret> secrets)
       throws IOException, InterruptedException {
     Map<String, WantedWrite.KvSecret> valueRevertsByName = new HashMap<>();
@@ -46,23 +48,22 @@ record SecretWrites(LiveMount engine, StepWriter writer) {
               calls.add(() -> write(secret, Optional::empty));
             }
           }
+          Set<String> names = valueRevertsByName.keySet();
           new KvSecretReader(older.namespaceContaining(oldMount))
               .read(
                   oldMount.entry(),
-                  valueRevertsByName.size() < MIN_SECRETS_FOR_FULL_SCAN
-                      ? valueRevertsByName.keySet()
-                      : List.of(""),
-                  new NewestVersionFilter(valueRevertsByName.keySet()),
+                  names.size() < MIN_SECRETS_FOR_FULL_SCAN ? names : WHOLE_ENGINE,
+                  new NewestVersionFilter(names),
                   (path, value) -> {
+                    String name = path.substring(oldMount.entry().path().length());
                     WantedWrite.KvSecret secret =
-                        Objects.requireNonNull(
-                            valueRevertsByName.get(
-                                path.substring(oldMount.entry().path().length())));
+                        Objects.requireNonNull(valueRevertsByName.get(name));
                     calls.add(() -> write(secret, () -> Optional.of(value.read())));
                   });
         });
   }
 
+  /** Doesn't read the secret back, because {@link UndoVerdict} verifies all writes afterwards. */
   private void write(WantedWrite.KvSecret secret, LazyContent<Optional<KvSecret>> value)
       throws IOException, InterruptedException {
     writer.tryWrite(
@@ -71,16 +72,17 @@ record SecretWrites(LiveMount engine, StepWriter writer) {
 
   private WriteProbe.ItemState probeSecret(WantedWrite.KvSecret secret, Optional<KvSecret> value)
       throws IOException, InterruptedException {
-    LiveSecret liveSecret = new LiveSecret(engine, secret.old().name(), Json.of());
+    LiveSecret liveSecret =
+        new LiveSecret(engine, secret.old().name(), /* engineConfig= */ Json.of());
     if (isAsExpected(liveSecret, secret)) {
       return new WriteProbe.Pending(() -> liveSecret.write(secret.settings(), value));
     }
-    boolean hasValue =
+    boolean isWritten =
         value.isEmpty()
             ? liveSecret.hasMetadata()
             : liveSecret.hasNewValue(
                 value.get(), secret.current().map(SecretState::version).orElse(0L));
-    return hasValue && liveSecret.hasSettings(secret.settings())
+    return isWritten && liveSecret.hasSettings(secret.settings())
         ? WriteProbe.DONE
         : WriteProbe.CHANGED;
   }
@@ -98,11 +100,11 @@ record SecretWrites(LiveMount engine, StepWriter writer) {
     if (expectedState.isEmpty()) {
       return !liveSecret.hasMetadata();
     }
+    SecretState planned = expectedState.get();
     return liveSecret.isStillAtVersion(
-            expectedState.get().version(),
-            expectedState.get().writtenAt(),
-            expectedState.get().valueHash().isPresent())
-        && liveSecret.hasSettings(expectedState.get().settings())
+            planned.version(), planned.writtenAt(), planned.valueHash().isPresent())
+        && liveSecret.hasSettings(planned.settings())
+        // Don't write back a value that somebody has destroyed since planning.
         && (!secret.revertsValue()
             || secret.isFromDestroyedVersion()
             || !liveSecret.isDestroyed(secret.old().version()));

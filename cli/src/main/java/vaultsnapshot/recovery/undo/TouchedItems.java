@@ -30,8 +30,8 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * Collects the items that an incident changed or deleted, and reads that same set of items from
- * each of the three snapshots that are merged.
+ * Collects the items that the merge needs: those that an incident changed or deleted, and some
+ * unchanged ones. It reads that same set from each of the three snapshots.
  *
  * <p>A read covers only the items that were added before it. So add the items first, and then call
  * {@link #readFrom} and {@link #readSecrets} for each snapshot. Whoever adds more items later must
@@ -131,7 +131,9 @@ final class TouchedItems {
             .toList();
   }
 
-  /** Adds the item that a changed record belongs to. Each kind of item is read in its own way. */
+  /**
+   * Adds a changed record's item. Identities and secrets come first: they have their own readers.
+   */
   void add(ParsedStorageKey parsedKey, Set<String> ids) {
     RecordFormat form = parsedKey.type().form();
     if (form == RecordFormat.IDENTITIES) {

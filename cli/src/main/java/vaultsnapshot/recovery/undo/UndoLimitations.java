@@ -5,9 +5,9 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 
 /**
- * Tells which changes of a finished {@code recover} or {@code undo} a later {@code undo} doesn't
- * revert, or reverts only with further arguments. Above all, {@code undo} keeps whatever was
- * created. {@link RevertRules} covers the {@code vault} commands that the user can run instead.
+ * Describes the limits of undoing a finished {@code recover} or {@code undo}: which changes stay,
+ * and which need further arguments. Above all, {@code undo} keeps whatever was created. {@link
+ * RevertRules} covers the {@code vault} commands that the user can run instead.
  */
 public final class UndoLimitations {
   private static final Pattern PKI_ISSUER_OR_KEY = Pattern.compile(".*/(issuer|key)/[^/]+");

@@ -283,6 +283,7 @@ record UndoPlanner(
         .orElse(List.of());
   }
 
+  /** Returns the problems that stop the whole run. A refusal only leaves out one write. */
   private List<Skip> findObstacles(List<PlannedWrite> writes, PauseContent pause)
       throws IOException, InterruptedException {
     List<IdentityChange> identities = new ArrayList<>();

@@ -38,7 +38,8 @@ record UndoRouter(
       throws IOException, InterruptedException {
     MountWritePlanner mountPlanner = new MountWritePlanner(older, fresh, selection, idIndexes);
     ItemWritePlanner itemPlanner = new ItemWritePlanner(fresh, states);
-    IdentityRecords records = new IdentityRecords(older, fresh, wantedWrites, false);
+    IdentityRecords records =
+        new IdentityRecords(older, fresh, wantedWrites, /* pausesAnyway= */ false);
     IdentityDifferences differences =
         new IdentityDifferences(
             states, new StorageKeyParser(older.snapshot()), new StorageKeyParser(fresh.snapshot()));
@@ -51,7 +52,8 @@ record UndoRouter(
           switch (write) {
             case WantedWrite.WholeMount mount -> mountPlanner.plan(mount);
             case WantedWrite.Move move -> mountPlanner.plan(move);
-            case WantedWrite.Item item -> itemPlanner.plan(item, false);
+            case WantedWrite.Item item ->
+                itemPlanner.plan(item, /* writesPoliciesInPause= */ false);
             case WantedWrite.EntityOrGroup identity ->
                 plan(identity, records, differences, identitiesAfterRun);
             case WantedWrite.KvSecret secret -> apiPlanner.plan(secret);
@@ -71,7 +73,7 @@ record UndoRouter(
       if (write instanceof WantedWrite.EntityOrGroup identity) {
         changes
             .computeIfAbsent(identity.mount().storagePrefix(), _ -> new ArrayList<>())
-            .add(identity.asChange(""));
+            .add(identity.asChange(/* shownPath= */ ""));
       }
     }
     Map<String, IdentityStore> stores = new HashMap<>();
@@ -146,7 +148,7 @@ record UndoRouter(
       reroutedWrites.add(
           switch (write.wanted()) {
             case WantedWrite.Item item when write.pauseContent().isEmpty() ->
-                itemPlanner.plan(item, true);
+                itemPlanner.plan(item, /* writesPoliciesInPause= */ true);
             case WantedWrite.EntityOrGroup identity when write.pauseContent().isEmpty() ->
                 new PlannedWrite(
                     identity,

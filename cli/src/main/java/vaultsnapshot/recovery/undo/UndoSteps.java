@@ -156,9 +156,9 @@ public final class UndoSteps {
                   }
                 })
             .withSeparablePaths(Set.of(listedWrite.change().path())));
-    // Register the instructions for a manual undelete before any write, because the run can be
-    // interrupted at any time. Once delete_version_after is reverted, a second undo whose period
-    // extends to the present no longer finds these versions.
+    // This step writes nothing. Its phase runs first, so the advice to undelete manually is set
+    // before any write, in case the run is interrupted. Once delete_version_after is reverted, a
+    // second undo whose period extends to the present no longer finds these versions.
     Note undeleteAdvice =
         ItemProblem.UNDELETE_MANUALLY.noteAbout(
             cancellation.mount().path().resolve("undelete/" + cancellation.secretName()),
@@ -174,6 +174,7 @@ public final class UndoSteps {
             }));
   }
 
+  /** If writing the engine's version limits failed, fails this step too, and returns true. */
   private boolean failRestIfLimitsFailed(StepWriter writer, NamespacedMount mount) {
     FullPath configPath = changedLimitPaths.get(mount.uuid());
     return configPath != null && writer.failRestIfBlockedBy(configPath);

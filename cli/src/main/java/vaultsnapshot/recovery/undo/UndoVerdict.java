@@ -40,52 +40,65 @@ public record UndoVerdict(MergeResult mergeResult, SnapshotDiff differencesSince
 
   /** Returns what the writes reported, corrected by what the snapshot taken after them shows. */
   public RunResult resultOf(Plan plan, RunResult reportedResult) {
-    List<Skip> remainingSkips = new ArrayList<>();
-    mergeResult
-        .unrevertedChanges()
-        .forEach(unrevertedChange -> remainingSkips.add(unrevertedChange.asSkip()));
-    Set<FullPath> stillWantedPaths =
+    Set<FullPath> stillWanted =
         mergeResult.wantedWrites().stream()
             .map(write -> write.item().path())
             .collect(Collectors.toSet());
-    // Copy the plan's reasons for the writes that it refused. The repeated merge still wants those
-    // writes, but doesn't know why they weren't made.
-    plan.failures().stream()
-        .filter(skip ->
-            stillWantedPaths.contains(skip.path()) || skip.category() == Skip.Category.NEEDS_REPAIR)
-        .forEach(remainingSkips::add);
-    Set<FullPath> differingPaths = failedPaths(remainingSkips);
-    differingPaths.addAll(stillWantedPaths);
+    List<Skip> unreverted = unrevertedSkips(plan, stillWanted);
+
     // Drop reported failures of items that now have the wanted state, because a request can take
     // effect although it returned an error.
-    List<Skip> failures =
+    Set<FullPath> differing = failedPaths(unreverted);
+    differing.addAll(stillWanted);
+    List<Skip> reported =
         reportedResult.remaining().stream()
-            .filter(skip ->
-                skip.category() != Skip.Category.FAILED || differingPaths.contains(skip.path()))
+            .filter(
+                skip -> skip.category() != Skip.Category.FAILED || differing.contains(skip.path()))
             .toList();
-    // Drop new conflicts on items that this run wrote only partly. The repeated merge mistakes such
-    // an item for someone else's later edit. A refused check-and-set is already reported too.
-    Set<FullPath> explainedPaths =
-        failedPaths(
-            failures.stream()
-                .filter(skip ->
-                    skip.hasReason(ItemProblem.PARTLY_WRITTEN)
-                        || skip.hasReason(ItemProblem.WRITTEN_MEANWHILE))
-                .toList());
-    Set<Skip> plannedSkips = Set.copyOf(plan.skipped());
-    remainingSkips.removeIf(skip ->
-        skip.category() == Skip.Category.CONFLICT
-            && explainedPaths.contains(skip.path())
-            && !plannedSkips.contains(skip));
-    remainingSkips.addAll(failures);
-    stillWantedPaths.removeAll(failedPaths(remainingSkips));
-    stillWantedPaths.forEach(path ->
-        remainingSkips.add(new Skip(path, Skip.Category.FAILED, ItemProblem.STILL_DIFFERS.note())));
+
+    List<Skip> skips = new ArrayList<>(withoutOwnConflicts(unreverted, reported, plan));
+    skips.addAll(reported);
+
+    // A write that is still wanted has failed, even if nothing above explains why.
+    stillWanted.removeAll(failedPaths(skips));
+    for (FullPath path : stillWanted) {
+      skips.add(new Skip(path, Skip.Category.FAILED, ItemProblem.STILL_DIFFERS.note()));
+    }
     return RunResult.of(
         plan.changes().stream().map(PlannedChange::path).toList(),
-        remainingSkips,
+        skips,
         Stream.concat(noticesAboutKeptChanges().stream(), reportedResult.notices().stream())
             .toList());
+  }
+
+  /** Adds the plan's refusals and needed repairs, which the repeated merge doesn't know about. */
+  private List<Skip> unrevertedSkips(Plan plan, Set<FullPath> stillWanted) {
+    List<Skip> skips = new ArrayList<>();
+    mergeResult.unrevertedChanges().forEach(change -> skips.add(change.asSkip()));
+    for (Skip skip : plan.failures()) {
+      if (stillWanted.contains(skip.path()) || skip.category() == Skip.Category.NEEDS_REPAIR) {
+        skips.add(skip);
+      }
+    }
+    return skips;
+  }
+
+  /**
+   * Drops new conflicts on items that this run wrote only partly, which the repeated merge mistakes
+   * for someone else's later edit. A refused check-and-set is already reported too.
+   */
+  private static List<Skip> withoutOwnConflicts(List<Skip> skips, List<Skip> reported, Plan plan) {
+    Predicate<Skip> explainsConflict =
+        skip ->
+            skip.hasReason(ItemProblem.PARTLY_WRITTEN)
+                || skip.hasReason(ItemProblem.WRITTEN_MEANWHILE);
+    Set<FullPath> explained = failedPaths(reported.stream().filter(explainsConflict).toList());
+    Set<Skip> planned = Set.copyOf(plan.skipped());
+    Predicate<Skip> isNewConflict =
+        skip -> skip.category() == Skip.Category.CONFLICT && !planned.contains(skip);
+    return skips.stream()
+        .filter(skip -> !(isNewConflict.test(skip) && explained.contains(skip.path())))
+        .toList();
   }
 
   private static Set<FullPath> failedPaths(List<Skip> skips) {

@@ -191,10 +191,9 @@ final class VersionLossFinder {
   }
 
   /**
-   * Returns the engine's limits by which a secret's expiry is judged. An engine's {@code
-   * delete_version_after=-1s} turns off its secrets' own expiry too. For a secret whose value is
-   * reverted, that old setting is ignored: saved plans ignore it too, and would count as outdated
-   * if the secret gained another write.
+   * An engine's {@code delete_version_after=-1s} also turns off its secrets' own expiry. If a
+   * secret's value is reverted, that old setting is ignored here. Otherwise, the secret could get
+   * an undelete that plans saved by earlier releases lack, which would make them outdated.
    */
   private Limits engineLimitsForExpiry(ItemRef item, Limits engine) {
     if (KvVersionLimits.disablesExpiry(engine.beforeIncident()) && hasValueToRevert(item)) {

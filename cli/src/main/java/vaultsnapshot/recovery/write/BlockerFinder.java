@@ -64,14 +64,15 @@ public final class BlockerFinder {
         .forEach((library, other) ->
             addObstacle.accept(
                 new FullPath(library), ItemProblem.LIBRARY_ACCOUNT_TAKEN.noteAbout(other)));
-    (pause.isEmpty()
+    List<Note> tokenRisks =
+        pause.isEmpty()
             ? tokenCheck.findRevocationRisks()
-            : findPauseRisks(cluster, pause, tokenCheck, isReplaced))
-        .forEach(reason -> addObstacle.accept(WritePlan.OPERATOR_TOKEN_PATH, reason));
+            : findPauseRisks(cluster, pause, tokenCheck, isReplaced);
+    tokenRisks.forEach(reason -> addObstacle.accept(WritePlan.OPERATOR_TOKEN_PATH, reason));
     return obstacles;
   }
 
-  /** Returns why a mount can't return to its path, and whose logins making room would affect. */
+  /** Returns why a mount can't return to its path, and the users and roles that are in the way. */
   public static List<Note> findPathConflicts(
       NamespacedMount mount, SnapshotMounts older, SnapshotMounts current, PauseContent pause)
       throws IOException {

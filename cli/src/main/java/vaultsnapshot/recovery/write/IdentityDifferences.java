@@ -175,6 +175,7 @@ public final class IdentityDifferences {
     }
     Identity wanted = write.wanted().get();
     Identity current = write.current().orElseGet(() -> baselineForRecreation(wanted));
+    // Each change leads from the current value to the wanted one.
     return wanted.compareWithLater(current).nonCredentialChanges().stream()
         .map(field ->
             field.withIdsReplacedByNames(
@@ -183,7 +184,7 @@ public final class IdentityDifferences {
   }
 
   /**
-   * Returns the stand-in with which a recreated entity or group is compared, so that the plan lists
+   * Returns the baseline with which a recreated entity or group is compared, so that the plan lists
    * its policies, memberships and aliases, but not its name or metadata.
    */
   private static Identity baselineForRecreation(Identity identity) {

@@ -88,12 +88,12 @@ public final class IdentityRecords {
         new PauseItem(
             path,
             write.mount().mount(),
-            "",
-            Optional.empty(),
-            false,
+            /* relativeKey= */ "",
+            /* lockoutName= */ Optional.empty(),
+            /* hasOldCredentials= */ false,
             totpKeyChanges,
             List.of(write.asChange(path))),
-        List.of());
+        /* dependentChanges= */ List.of());
   }
 
   private List<String> totpStorageKeysOf(WantedWrite.EntityOrGroup write) {

@@ -59,7 +59,7 @@ record IdentityReplacement(IdentityStore currentIdentities, IdentityStore identi
     }
   }
 
-  /** The run can replace a member too. Its original then takes over the membership. */
+  /** If the run replaces a member too, returns the ID of the recovered member. */
   private String idAfterRun(String id) {
     if (identitiesAfterRun.get(id).isPresent()) {
       return id;

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
@@ -48,6 +47,10 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
     return OperatorAccess.read(api).readPolicySources(api);
   }
 
+  /**
+   * Marks the writes that the token can't make yet, and those that may depend on them, as denied.
+   * Such steps are deferred until the run has reverted the operator's own access.
+   */
   @Override
   public List<WriteStep> markDeniedSteps(List<WriteStep> steps)
       throws IOException, InterruptedException {
@@ -58,7 +61,7 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
     List<FullPath> movedPaths = movedMountPaths(steps);
     Set<FullPath> deferredMounts = new HashSet<>();
     Set<FullPath> deferredItems = new HashSet<>();
-    boolean isMountStepDenied = false;
+    boolean defersMountItself = false;
     List<WriteStep> markedSteps = new ArrayList<>();
     for (WriteStep step : steps) {
       Predicate<PlannedChange> lacksCapability =
@@ -72,38 +75,35 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
       }
       FullPath firstPath = step.changes().getFirst().path();
       FullPath mount = mountPathOf(firstPath);
-      Map<Boolean, List<PlannedChange>> changesByIsDeferred =
-          step.changes().stream()
-              .collect(
-                  Collectors.partitioningBy(
-                      lacksCapability.or(change -> deferredItems.contains(change.path()))));
-      List<PlannedChange> allowedChanges = changesByIsDeferred.getOrDefault(false, List.of());
-      List<PlannedChange> deniedChanges = changesByIsDeferred.getOrDefault(true, List.of());
-      List<FullPath> deniedPaths = deniedChanges.stream().map(PlannedChange::path).toList();
+      Predicate<PlannedChange> mustWait =
+          lacksCapability.or(change -> deferredItems.contains(change.path()));
+      List<PlannedChange> allowed = step.changes().stream().filter(mustWait.negate()).toList();
+      List<PlannedChange> deferred = step.changes().stream().filter(mustWait).toList();
+      List<FullPath> deferredPaths = deferred.stream().map(PlannedChange::path).toList();
       if (movedPaths.stream().anyMatch(path -> path.contains(mount))) {
         // Never defer the steps in a mount that is being moved, because they use the path that the
         // mount has before the move.
         markedSteps.add(step);
       } else if (deferredMounts.contains(mount)
-          || !step.separablePaths().containsAll(deniedPaths)) {
+          || !step.separablePaths().containsAll(deferredPaths)) {
         // Defer the whole step, and all later steps in the same mount, because they may depend on
         // it.
         deferredMounts.add(mount);
-        isMountStepDenied |= firstPath.isPrefix();
+        defersMountItself |= firstPath.isPrefix();
         markedSteps.add(step.markedAsDenied());
       } else {
         // Split the step and defer only its denied writes. Reverting the operator's policies may
         // grant the denied writes, but take away the ones that are allowed now.
-        deferredItems.addAll(deniedPaths);
-        if (!allowedChanges.isEmpty()) {
-          markedSteps.add(step.withOnlyChanges(allowedChanges));
+        deferredItems.addAll(deferredPaths);
+        if (!allowed.isEmpty()) {
+          markedSteps.add(step.withOnlyChanges(allowed));
         }
-        if (!deniedChanges.isEmpty()) {
-          markedSteps.add(step.withOnlyChanges(deniedChanges).markedAsDenied());
+        if (!deferred.isEmpty()) {
+          markedSteps.add(step.withOnlyChanges(deferred).markedAsDenied());
         }
       }
     }
-    if (isMountStepDenied) {
+    if (defersMountItself) {
       // The step for a mount itself was deferred, so also defer the steps under sys/: Vault rejects
       // a quota for a mount that isn't enabled yet.
       markedSteps.replaceAll(step -> step.phase() == Phase.SYSTEM ? step.markedAsDenied() : step);
@@ -124,6 +124,7 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
     return paths;
   }
 
+  /** A mount's tuning is under {@code sys/}, but counts as part of the mount that it tunes. */
   private FullPath mountPathOf(FullPath item) {
     return older.all().stream()
         .filter(mount -> mount.tuningPath().equals(item))
@@ -133,6 +134,7 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
         .orElse(item);
   }
 
+  /** Every write reads its item first, so it also needs {@code read}. */
   private static boolean isDenied(
       Endpoint endpoint, Phase phase, Map<String, List<String>> capabilitiesByPath) {
     List<String> capabilities = capabilitiesByPath.getOrDefault(endpoint.path(), List.of());

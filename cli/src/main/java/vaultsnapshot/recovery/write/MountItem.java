@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.recovery.compare.Difference;
@@ -44,24 +45,26 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean belongsTo
     if (kvMount.isPresent()) {
       return secretsOf(snapshot.snapshot(), keyParser, kvMount.get());
     }
-    return StoredItem.find(
+    Map<String, StoredItem> items =
+        StoredItem.find(
             snapshot.snapshot(),
             keyParser,
             List.of(snapshot.storagePrefixOf(mount)),
-            (_, parsedKey) ->
-                keyParser.isRecoverable(parsedKey)
-                    && !parsedKey.type().isRecoveredOnlyByExactPath())
-        .values()
-        .stream()
+            (_, key) -> keyParser.isRecoverable(key) && !key.type().isRecoveredOnlyByExactPath());
+    return items.values().stream()
         .filter(item -> item.mainPart().isPresent())
-        .map(item ->
-            new MountItem(
-                ItemRef.of(item.id(), new FullPath(item.path())),
-                Set.copyOf(item.records().keySet()),
-                item.isSettings()
-                    || item.parsedKey().relativeKey().startsWith("config")
-                    || item.parsedKey().type().form() == RecordType.RecordFormat.UNKNOWN))
+        .map(MountItem::of)
         .toList();
+  }
+
+  private static MountItem of(StoredItem item) {
+    // Other items may need a record that the CLI doesn't recognize.
+    boolean isMountWide =
+        item.isSettings()
+            || item.parsedKey().relativeKey().startsWith("config")
+            || item.parsedKey().type().form() == RecordType.RecordFormat.UNKNOWN;
+    ItemRef ref = ItemRef.of(item.id(), new FullPath(item.path()));
+    return new MountItem(ref, Set.copyOf(item.records().keySet()), isMountWide);
   }
 
   /** For an auth method, the result also lists the users and roles that can log in again. */
@@ -86,6 +89,7 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean belongsTo
 
   private static List<MountItem> secretsOf(
       OpenSnapshot snapshot, StorageKeyParser keyParser, KvMount mount) throws IOException {
+    // KV v2 derives the storage keys of a secret's versions from this salt.
     String saltKey = mount.dataStoragePrefix() + "salt";
     String salt =
         new String(snapshot.readRecords(Set.of(saltKey)).getOrDefault(saltKey, new byte[0]), UTF_8);

@@ -74,10 +74,11 @@ public final class OperatorTokenCheck {
   }
 
   /**
-   * Returns the reasons why it is unsafe to begin a pause with this token, or an empty list if it
-   * is safe. The token must stay valid and also keep its permissions.
+   * Returns the reasons why it is unsafe to begin a pause with this token. There are three stages,
+   * and the first that finds a risk ends the check: the token stays valid, it keeps its entity and
+   * policies, and it gains no policy that keeps it from ending the pause.
    *
-   * @param isReplaced tests whether the run overwrites the ACL policy with a given name
+   * @param isReplaced tests whether the run overwrites an existing ACL policy
    * @param writtenPolicies the policies that the pause writes, including those that it recreates
    */
   List<Note> findPauseRisks(
@@ -100,6 +101,7 @@ public final class OperatorTokenCheck {
                   .toList());
       Optional<Identity> entity = before.get(token.entityId());
       if (entity.isPresent()) {
+        // The entity still exists afterwards, or the first stage would have reported it.
         policies.addAll(before.policiesOf(entity.get()));
         policiesAfterPause.addAll(after.policiesOf(after.get(token.entityId()).orElseThrow()));
         risks.addAll(entityChangeRisks(entity.get(), before, after));
@@ -108,10 +110,10 @@ public final class OperatorTokenCheck {
     policies.stream()
         .filter(isReplaced)
         .forEach(policy -> risks.add(ItemProblem.TOKEN_POLICY_CHANGES.note(policy.text())));
-    return withOtherTokenAdvice(
-        risks.isEmpty()
-            ? findEndOfPauseRisks(policies, policiesAfterPause, writtenPolicies)
-            : risks);
+    if (risks.isEmpty()) {
+      risks.addAll(findEndOfPauseRisks(policies, policiesAfterPause, writtenPolicies));
+    }
+    return withOtherTokenAdvice(risks);
   }
 
   /**
@@ -159,7 +161,8 @@ public final class OperatorTokenCheck {
       for (String capability : requirement.getValue()) {
         Set<String> sentParameters =
             capability.equals("update") ? ClientPause.parametersToEnd(rateLimits) : Set.of();
-        // A pause does without the optional quotas that the token can't write anyway.
+        // A restriction counts only if the token may make the request now: a pause skips the
+        // optional quotas that the token can't write.
         if (after.isDeniedBy(gained, capability, path)
             || (before.allows(capability, path)
                 && after.isRestrictedBy(gained, capability, path, sentParameters))) {
@@ -203,7 +206,7 @@ public final class OperatorTokenCheck {
             operator.entityId(),
             writes.stream()
                 .filter(write -> write.wanted().isPresent())
-                .map(write -> write.asChange(""))
+                .map(write -> write.asChange(/* shownPath= */ ""))
                 .toList()));
   }
 
@@ -232,6 +235,7 @@ public final class OperatorTokenCheck {
             .findFirst();
     while (ancestor.isPresent()) {
       ancestor.get().path().ifPresent(loginPaths::add);
+      // Removing each visited token ends the loop even if the parents form a cycle.
       ancestor = ancestor.get().parent().map(tokensById::remove);
     }
     return loginPaths;
@@ -255,8 +259,7 @@ public final class OperatorTokenCheck {
   private List<Note> entityChangeRisks(Identity entity, IdentityStore before, IdentityStore after)
       throws IOException {
     Identity changedEntity = after.get(entity.id()).orElseThrow();
-    // Treat any change to the entity as a danger, because policy templates can refer to each of its
-    // fields.
+    // Policy templates can refer to any field of the entity, so only credentials may change.
     if (!changedEntity.compareWithLater(entity).nonCredentialChanges().isEmpty()) {
       return List.of(ItemProblem.TOKEN_ENTITY_CHANGES.note(entity.name()));
     }

@@ -50,16 +50,18 @@ public final class JsonItem {
         name,
         targetPath -> {
           JsonObject live = engine.read(targetPath).orElse(Json.of());
-          boolean isUntouched =
-              !engine.exists() && rules.differingFields(live, Json.of()).isEmpty();
-          State stateIfDifferent = isUntouched ? State.MISSING : State.WOULD_DESTROY_VALUE;
+          // No value is lost in an engine that is yet to be enabled, and has only defaults.
+          boolean isNewEngine = !engine.exists() && hasOnlyDefaults(live);
+          State stateIfDifferent = isNewEngine ? State.MISSING : State.WOULD_DESTROY_VALUE;
           return compare(
               Optional.of(live), stateIfDifferent, body -> engine.write(targetPath, body));
         },
-        () ->
-            rules.differingFields(wanted, Json.of()).isEmpty()
-                ? Difference.SAME
-                : Difference.MISSING);
+        /* differenceInNewEngine= */ () ->
+            hasOnlyDefaults(wanted) ? Difference.SAME : Difference.MISSING);
+  }
+
+  private boolean hasOnlyDefaults(JsonObject settings) {
+    return rules.differingFields(settings, Json.of()).isEmpty();
   }
 
   /**
@@ -82,6 +84,7 @@ public final class JsonItem {
         () -> write.accept(fullBodyWithResets(live.get())));
   }
 
+  /** Compares without preparing a write. Fields that the server lacks are noted as omitted. */
   public Difference differenceTo(JsonObject live, State stateIfDifferent) {
     JsonObject supportedFields = wantedFieldsSupportedBy(live);
 

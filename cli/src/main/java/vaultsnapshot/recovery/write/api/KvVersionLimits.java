@@ -39,7 +39,8 @@ public record KvVersionLimits(
    * max_versions}. Its pull request 3998 lets the secret's own limit win.
    */
   private static final ServerVersion LAST_WHERE_HIGHER_LIMIT_WINS =
-      new ServerVersion(true, Optional.empty()).withReportedVersion("2.7.2");
+      new ServerVersion(/* isOpenBao= */ true, /* number= */ Optional.empty())
+          .withReportedVersion("2.7.2");
 
   public static boolean includesLimitField(List<FieldDiff> fields) {
     return fields.stream().map(FieldDiff::name).anyMatch(FIELD_NAMES::contains);
@@ -111,21 +112,26 @@ public record KvVersionLimits(
     if (hasLimitOfOne() || isMaxVersionsUnknown()) {
       return false;
     }
-    long own = Json.wholeNumber(wantedSettings, "max_versions").orElse(0L);
-    if (own == 0 || own == effectiveMaxVersions(wantedSettings)) {
+    long secretLimit = Json.wholeNumber(wantedSettings, "max_versions").orElse(0L);
+    if (secretLimit == 0 || secretLimit == effectiveMaxVersions(wantedSettings)) {
       return true;
     }
-    ServerVersion version = readServerVersion.run();
-    return !version.isOpenBao()
-        || (version.number().isPresent() && !LAST_WHERE_HIGHER_LIMIT_WINS.isOlderThan(version));
+    // The secret's limit is below the engine's. This record assumes that the higher one applies.
+    return appliesHigherLimit(readServerVersion.run());
+  }
+
+  private static boolean appliesHigherLimit(ServerVersion server) {
+    if (!server.isOpenBao()) {
+      return true;
+    }
+    return server.number().isPresent() && !LAST_WHERE_HIGHER_LIMIT_WINS.isOlderThan(server);
   }
 
   /** Warns if the write changes the limit to fewer versions than the secret has. */
   public Optional<Note> loweredLimitWarning(int versionCount) {
-    return effectiveMaxVersions(wantedSettings) != effectiveMaxVersions(currentSettings)
-            && versionCount > effectiveMaxVersions(wantedSettings)
-        ? Optional.of(SideEffect.DESTROYS_VERSIONS.note())
-        : Optional.empty();
+    long limit = effectiveMaxVersions(wantedSettings);
+    boolean destroys = limit != effectiveMaxVersions(currentSettings) && versionCount > limit;
+    return destroys ? Optional.of(SideEffect.DESTROYS_VERSIONS.note()) : Optional.empty();
   }
 
   /** Lists the undestroyed versions that {@code max_versions} removes when a new one is written. */
@@ -137,13 +143,11 @@ public record KvVersionLimits(
         engineConfig.isEmpty() && versionCount < currentVersion
             ? Math.min(versionCount, effectiveMaxVersions(wantedSettings))
             : effectiveMaxVersions(wantedSettings);
+    long oldest = currentVersion - versionCount + 1;
+    long newVersion = currentVersion + 1;
+    long lastEvicted = Math.min(currentVersion, newVersion - limit);
     return SideEffect.EVICTS_VERSIONS.noteListIfAny(
-        LongStream.rangeClosed(
-                currentVersion - versionCount + 1,
-                Math.min(currentVersion, currentVersion + 1 - limit))
-            .filter(isDestroyed.negate())
-            .boxed()
-            .toList());
+        LongStream.rangeClosed(oldest, lastEvicted).filter(isDestroyed.negate()).boxed().toList());
   }
 
   /**
