@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
-import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.kv.KvSecretReader;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
@@ -45,7 +45,7 @@ final class ApiWritePlanner {
     this.wantedWrites = wantedWrites;
     for (WantedWrite write : wantedWrites) {
       if (write instanceof WantedWrite.Settings settings
-          && settings.type().form() == RecordType.RecordFormat.KV_SETTINGS) {
+          && settings.type().form() == RecordFormat.KV_SETTINGS) {
         settingsByEngine.put(settings.mount().uuid(), settings.wanted());
       }
     }

@@ -20,9 +20,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /** Keeps items with damaged records out of the merge, which would treat them as deleted. */
 final class DamagedItemFilter {
-  /**
-   * The items to report. Damage in the cluster counts only where the incident changed something.
-   */
+  /** The items to report. Damage in the cluster counts only where the incident made a change. */
   private final Set<UnreadableItem> damagedIncidentItems;
 
   private final Set<UnreadableItem> allDamagedItems;

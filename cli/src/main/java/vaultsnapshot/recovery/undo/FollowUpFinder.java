@@ -85,7 +85,7 @@ record FollowUpFinder(
   private boolean hasLostPassword(StoredItem role, boolean extendsToPresent) {
     if (extendsToPresent && !takesPartInMerge(role.id())) {
       return false; // Unchanged roles get here too, and would look deleted because they aren't
-                    // read.
+      // read.
     }
     StoredItem roleAfterIncident = states.after.items().get(role.id());
     return roleAfterIncident == null || !Repairs.hasSameLastRotation(role, roleAfterIncident);

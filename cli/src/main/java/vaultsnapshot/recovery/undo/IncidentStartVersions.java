@@ -16,7 +16,7 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
-import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 
 /**
@@ -56,7 +56,7 @@ final class IncidentStartVersions {
             .collect(Collectors.toMap(change -> change.path().text(), change -> change));
     Map<String, PlannedChange> changesByKey = new HashMap<>();
     for (ChangedItem item : incident.changes()) {
-      if (item.parsedKey().type().form() == RecordType.RecordFormat.KV_METADATA) {
+      if (item.parsedKey().type().form() == RecordFormat.KV_METADATA) {
         String key = item.parsedKey().storageKey();
         item.paths().stream()
             .filter(changesByPath::containsKey)

@@ -115,10 +115,7 @@ record ItemProbes(Task<DataApi> apiSupplier, SnapshotMounts olderMounts, boolean
     return comparison.difference().state() == Difference.State.MISSING;
   }
 
-  /**
-   * Returns the running cluster's mount. Fails if a different mount has taken its path since
-   * planning, because other people may be able to read that mount.
-   */
+  /** Fails if another mount has since taken the path, because other people may read that mount. */
   LiveMount requireLiveMount(NamespacedMount mount) throws IOException, InterruptedException {
     LiveMount live = LiveMount.of(apiSupplier.run(), mount);
     if (!mount.entry().isDefaultMount()) {

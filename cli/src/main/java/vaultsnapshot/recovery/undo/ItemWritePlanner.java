@@ -19,7 +19,7 @@ import vaultsnapshot.recovery.pause.PauseContent;
 import vaultsnapshot.recovery.pause.PauseItem;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
-import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
@@ -82,7 +82,7 @@ final class ItemWritePlanner {
       // itself, because only the merge knows which credentials the incident changed.
       difference = difference.withoutOmissions();
     }
-    if (item.parsedKey().type().form() == RecordType.RecordFormat.APP_ROLE
+    if (item.parsedKey().type().form() == RecordFormat.APP_ROLE
         && comparison.overwritesAnotherItemsRecord(
             freshMounts.snapshot().readRecords(item.records().keySet()))) {
       difference = difference.withProblems(List.of(ItemProblem.ROLE_ID_TAKEN.note()));

@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
-import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
@@ -74,7 +74,7 @@ final class LostItemFinder {
   /** Returns the item in the reader's record, unless it is internal or has expired by now. */
   private Optional<LostItem> readItem(Namespace namespace, EntryReader reader) throws IOException {
     ParsedStorageKey parsedKey = olderKeyParser.parse(reader.key());
-    RecordType.RecordFormat form = parsedKey.type().form();
+    RecordFormat form = parsedKey.type().form();
     if (!form.isUserItem() && !form.hasDefaults()) {
       return Optional.empty();
     }

@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.snapshot.items.ItemComparison;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
-import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
@@ -44,7 +44,7 @@ final class MountContents {
         List.of(mounts.storagePrefixOf(mount)),
         (key, content) -> {
           ParsedStorageKey parsedKey = keyParser.parse(key);
-          RecordType.RecordFormat form = parsedKey.type().form();
+          RecordFormat form = parsedKey.type().form();
           if (form.isUserItem() || form.hasDefaults()) {
             byte[] record = content.read();
             byte[] hash = Sha256.newDigest().digest(record);

@@ -110,10 +110,8 @@ public record MountMoves(
    * the path from before the rename.
    */
   private WriteStep quotaUpdateStep(NamespacedMount successor, PlannedChange change) {
-    FullPath movedAsidePath =
-        successor
-            .withPath(Objects.requireNonNull(pauseContent.movedAsidePaths().get(successor.uuid())))
-            .path();
+    String newPath = Objects.requireNonNull(pauseContent.movedAsidePaths().get(successor.uuid()));
+    FullPath movedAsidePath = successor.withPath(newPath).path();
     return WriteStep.of(
         Phase.DATA,
         successor.namespace(),

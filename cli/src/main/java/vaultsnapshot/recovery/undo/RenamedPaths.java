@@ -11,9 +11,11 @@ import java.util.stream.Stream;
 import vaultsnapshot.recovery.inspect.diff.Change;
 import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.merge.ClusterState;
+import vaultsnapshot.recovery.merge.MountState;
 import vaultsnapshot.recovery.merge.UndoMode;
 import vaultsnapshot.recovery.merge.UndoSelection;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
+import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
@@ -58,12 +60,9 @@ final class RenamedPaths {
 
   private static Optional<FullPath> findPathInMovedMount(
       FullPath item, SnapshotMounts older, ClusterState after) {
-    return older
-        .findMountOf(item.text())
-        .flatMap(oldMount ->
-            after
-                .mount(oldMount.uuid())
-                .map(movedMount -> movedMount.mount().pathAfterMove(item, oldMount)));
+    Optional<NamespacedMount> old = older.findMountOf(item.text());
+    Optional<MountState> moved = old.flatMap(mount -> after.mount(mount.uuid()));
+    return moved.map(state -> state.mount().pathAfterMove(item, old.orElseThrow()));
   }
 
   Set<FullPath> pathsOfDeletedItems() {

@@ -10,7 +10,7 @@ import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.plan.WriteTimes;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
-import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.kv.KvMetadata;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
@@ -30,7 +30,7 @@ final class SecretTimes {
     Map<FullPath, WriteTimes> timesByPath = new HashMap<>();
     Map<String, ParsedStorageKey> candidates = new HashMap<>();
     for (ChangedItem item : changes) {
-      if (item.parsedKey().type().form() == RecordType.RecordFormat.KV_METADATA
+      if (item.parsedKey().type().form() == RecordFormat.KV_METADATA
           && item.change().at().isPresent()) {
         // Start with only the time of the last change, so that the plan can show it even if the
         // scan below can't determine the times of all changes.

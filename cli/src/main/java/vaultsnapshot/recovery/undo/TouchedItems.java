@@ -131,9 +131,7 @@ final class TouchedItems {
             .toList();
   }
 
-  /**
-   * Adds a changed record's item. Identities and secrets come first: they have their own readers.
-   */
+  /** Identities and secrets are tested first, because they have their own readers. */
   void add(ParsedStorageKey parsedKey, Set<String> ids) {
     RecordFormat form = parsedKey.type().form();
     if (form == RecordFormat.IDENTITIES) {

@@ -14,9 +14,7 @@ public final class UndoLimitations {
 
   private UndoLimitations() {}
 
-  /**
-   * Only an existing role counts. One that the run created or replaced takes its secret IDs along.
-   */
+  /** A role that the run created or replaced doesn't count: its secret IDs go with it. */
   public static boolean revivesSecretIdsUndoCannotRemove(PlannedChange change) {
     return change.action() == PlannedChange.Action.UPDATE && change.revivesSecretIds();
   }

@@ -39,7 +39,7 @@ import vaultsnapshot.recovery.plan.Skip;
 import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
-import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.write.BlockerFinder;
@@ -250,7 +250,7 @@ record UndoPlanner(
               .map(now -> new FullPath(now.path()))
               .orElseGet(() -> pathInCurrentMount(item.mount(), write));
       case WantedWrite.Settings settings ->
-          settings.type().form() == RecordType.RecordFormat.TUNING
+          settings.type().form() == RecordFormat.TUNING
               ? settings.mount().tuningPath()
               : pathInCurrentMount(settings.mount(), write);
       case WantedWrite.KvSecret secret -> pathInCurrentMount(secret.mount(), write);
@@ -273,14 +273,11 @@ record UndoPlanner(
           case WantedWrite.KvSecret secret -> Optional.of(secret.mount());
           default -> Optional.empty();
         };
-    return mount
-        .filter(now ->
-            older
-                .byUuid(now.uuid())
-                .filter(oldMount -> !oldMount.path().equals(now.path()))
-                .isPresent())
-        .map(now -> List.of(SideEffect.IN_MOVED_MOUNT.noteAbout(now.path())))
-        .orElse(List.of());
+    Optional<NamespacedMount> old = mount.flatMap(now -> older.byUuid(now.uuid()));
+    if (old.isEmpty() || old.get().path().equals(mount.orElseThrow().path())) {
+      return List.of();
+    }
+    return List.of(SideEffect.IN_MOVED_MOUNT.noteAbout(mount.orElseThrow().path()));
   }
 
   /** Returns the problems that stop the whole run. A refusal only leaves out one write. */

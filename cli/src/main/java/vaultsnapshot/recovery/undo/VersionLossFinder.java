@@ -192,8 +192,8 @@ final class VersionLossFinder {
 
   /**
    * An engine's {@code delete_version_after=-1s} also turns off its secrets' own expiry. If a
-   * secret's value is reverted, that old setting is ignored here. Otherwise, the secret could get
-   * an undelete that plans saved by earlier releases lack, which would make them outdated.
+   * secret's value is reverted, that old setting is ignored here, as it is in saved plans. They
+   * would count as outdated if the secret gained an undelete that they don't list.
    */
   private Limits engineLimitsForExpiry(ItemRef item, Limits engine) {
     if (KvVersionLimits.disablesExpiry(engine.beforeIncident()) && hasValueToRevert(item)) {

@@ -28,9 +28,7 @@ public final class IdentityDifferences {
   private final StorageKeyParser oldKeyParser;
   private final StorageKeyParser currentKeyParser;
 
-  /**
-   * The key parsers name the aliases' auth methods. Without a fresh snapshot, both are the same.
-   */
+  /** The parsers name the aliases' auth methods. Without a fresh snapshot, both are the same. */
   public IdentityDifferences(
       ThreeStates states, StorageKeyParser oldKeyParser, StorageKeyParser currentKeyParser) {
     this.states = states;

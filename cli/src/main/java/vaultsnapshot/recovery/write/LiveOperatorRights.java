@@ -37,9 +37,7 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
   /** OpenBao limits the number of JSON strings in a request. */
   private static final int PATHS_PER_REQUEST = 500;
 
-  /**
-   * An API path that a change uses. A write needs any one of the capabilities; a read lists none.
-   */
+  /** An API path of a change. A write needs any one of the capabilities, and a read has none. */
   private record Endpoint(String path, Set<String> writeCapabilities) {}
 
   @Override
@@ -49,7 +47,7 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
 
   /**
    * Marks the writes that the token can't make yet, and those that may depend on them, as denied.
-   * Such steps are deferred until the run has reverted the operator's own access.
+   * Such a step is deferred: it follows the steps that could return the token's permissions.
    */
   @Override
   public List<WriteStep> markDeniedSteps(List<WriteStep> steps)

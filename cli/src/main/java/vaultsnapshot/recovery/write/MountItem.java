@@ -18,7 +18,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.RecordReader;
-import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.items.StorageKeyParser;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.kv.KvMount;
@@ -34,10 +34,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *     configuration or its CA, so that the other items need it
  */
 public record MountItem(ItemRef item, Set<String> storageKeys, boolean belongsToWholeMount) {
-  /**
-   * Lists the items that can be omitted when a mount is recovered. Salts and certificate
-   * revocations aren't listed, because they are always recovered.
-   */
+  /** Doesn't list salts and certificate revocations, because they are always recovered. */
   public static List<MountItem> allOmittableIn(SnapshotMounts snapshot, NamespacedMount mount)
       throws IOException {
     StorageKeyParser keyParser = new StorageKeyParser(snapshot.snapshot());
@@ -62,7 +59,7 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean belongsTo
     boolean isMountWide =
         item.isSettings()
             || item.parsedKey().relativeKey().startsWith("config")
-            || item.parsedKey().type().form() == RecordType.RecordFormat.UNKNOWN;
+            || item.parsedKey().type().form() == RecordFormat.UNKNOWN;
     ItemRef ref = ItemRef.of(item.id(), new FullPath(item.path()));
     return new MountItem(ref, Set.copyOf(item.records().keySet()), isMountWide);
   }
@@ -101,7 +98,7 @@ public record MountItem(ItemRef item, Set<String> storageKeys, boolean belongsTo
           ItemPart part =
               RecordReader.read(keyParser.parse(key), content.read(), takenAt).getFirst();
           Set<String> storageKeys = new HashSet<>(List.of(key));
-          if (part.type().form() == RecordType.RecordFormat.KV_METADATA) {
+          if (part.type().form() == RecordFormat.KV_METADATA) {
             storageKeys.addAll(part.versionKeys(salt));
           }
           secrets.add(

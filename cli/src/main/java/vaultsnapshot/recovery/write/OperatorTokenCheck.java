@@ -19,6 +19,7 @@ import vaultsnapshot.recovery.merge.WantedWrite;
 import vaultsnapshot.recovery.pause.CurrentCluster;
 import vaultsnapshot.recovery.plan.ItemProblem;
 import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityChange;
@@ -220,15 +221,14 @@ public final class OperatorTokenCheck {
       return loginPaths;
     }
     Map<String, StoredToken> tokensById = new HashMap<>();
-    currentMounts
-        .snapshot()
-        .scan(
-            List.of("sys/token/id/"),
-            (key, content) -> {
-              StoredToken stored =
-                  StoredJson.read("sys/token/id/...", content.read(), StoredToken.class);
-              tokensById.put(stored.id(), stored);
-            });
+    OpenSnapshot snapshot = currentMounts.snapshot();
+    snapshot.scan(
+        List.of("sys/token/id/"),
+        (key, content) -> {
+          StoredToken stored =
+              StoredJson.read("sys/token/id/...", content.read(), StoredToken.class);
+          tokensById.put(stored.id(), stored);
+        });
     Optional<StoredToken> ancestor =
         tokensById.values().stream()
             .filter(stored -> token.accessor().equals(stored.accessor()))

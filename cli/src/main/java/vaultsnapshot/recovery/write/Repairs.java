@@ -66,12 +66,7 @@ public record Repairs(
         repairs.addAll(
             findCrlRebuilds(oldMount, readChosenItems(keyParser, oldMount, ISSUER_PREFIX)));
       }
-      Optional<NamespacedMount> currentMount =
-          fresh.flatMap(cluster ->
-              cluster
-                  .byUuid(oldMount.uuid())
-                  .filter(
-                      now -> cluster.storagePrefixOf(now).equals(older.storagePrefixOf(oldMount))));
+      Optional<NamespacedMount> currentMount = fresh.flatMap(now -> findSameMount(now, oldMount));
       if (currentMount.isPresent() && StalePasswords.hasStaticRoles(oldMount.entry())) {
         repairs.addAll(findPasswordRotations(keyParser, oldMount, currentMount.get()));
       }
@@ -80,6 +75,11 @@ public record Repairs(
       }
     }
     return repairs;
+  }
+
+  private Optional<NamespacedMount> findSameMount(SnapshotMounts current, NamespacedMount old) {
+    String oldPrefix = older.storagePrefixOf(old);
+    return current.byUuid(old.uuid()).filter(now -> current.storagePrefixOf(now).equals(oldPrefix));
   }
 
   public static Difference differenceOf(WantedWrite.Repair repair) {

@@ -12,6 +12,7 @@ import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
+import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
@@ -65,11 +66,11 @@ public record ApiComparer(LiveMount liveMount, SourceAndTargetProducts products)
   /** Compares the settings of a mount, a KV v2 engine or autopilot, in {@code diff}'s format. */
   public LiveComparison compareSettings(RecordType type, NamespacedMount mount, JsonObject fields)
       throws IOException, InterruptedException {
-    if (type.form() == RecordType.RecordFormat.TUNING) {
+    if (type.form() == RecordFormat.TUNING) {
       return MountSettings.compare(
           new Mount(mount.entry().table(), type.fieldRules().unflatten(fields)), liveMount);
     }
-    String name = type.form() == RecordType.RecordFormat.AUTOPILOT ? Autopilot.API_PATH : "config";
+    String name = type.form() == RecordFormat.AUTOPILOT ? Autopilot.API_PATH : "config";
     JsonObject fieldsWithDefaults = type.fieldRules().defaults();
     fieldsWithDefaults.asMap().putAll(fields.asMap());
     return new JsonItem(

@@ -33,10 +33,7 @@ public record ApiItem(
 
   @FunctionalInterface
   public interface Comparer {
-    /**
-     * Compares the item with a path in the live mount, which is its name unless {@code --to} is
-     * used.
-     */
+    /** The path in the live mount differs from the item's name only with {@code --to}. */
     LiveComparison compare(String targetPath) throws IOException, InterruptedException;
   }
 

@@ -99,10 +99,7 @@ public final class JsonItem {
                 rules.differingFields(wanted, supportedFields)));
   }
 
-  /**
-   * Returns a request body with only the wanted fields that differ from {@code live}, for endpoints
-   * that leave omitted fields unchanged.
-   */
+  /** Has only the fields that differ, for endpoints that leave omitted fields unchanged. */
   public JsonObject patchBodyFor(JsonObject live) {
     JsonObject body = new JsonObject();
     for (String name : rules.differingFields(live, wantedFieldsSupportedBy(live))) {

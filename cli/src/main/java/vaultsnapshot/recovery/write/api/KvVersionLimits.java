@@ -150,10 +150,7 @@ public record KvVersionLimits(
         LongStream.rangeClosed(oldest, lastEvicted).filter(isDestroyed.negate()).boxed().toList());
   }
 
-  /**
-   * Returns whether the real {@code max_versions} may be lower than the assumed default, because
-   * the secret sets no limit of its own and the engine's configuration couldn't be read.
-   */
+  /** If so, the real {@code max_versions} may be lower than the default that is assumed. */
   boolean isMaxVersionsUnknown() {
     return engineConfig.isEmpty()
         && Json.wholeNumber(wantedSettings, "max_versions").orElse(0L) == 0;
