@@ -156,8 +156,8 @@ public final class UndoSteps {
                   }
                 })
             .withSeparablePaths(Set.of(listedWrite.change().path())));
-    // This step writes nothing. Its phase runs first, so the advice to undelete manually is set
-    // before any write, in case the run is interrupted. Once delete_version_after is reverted, a
+    // This step writes nothing. Its phase precedes the API writes, so the advice to undelete
+    // manually is set even if the run is interrupted. Once delete_version_after is reverted, a
     // second undo whose period extends to the present no longer finds these versions.
     Note undeleteAdvice =
         ItemProblem.UNDELETE_MANUALLY.noteAbout(
