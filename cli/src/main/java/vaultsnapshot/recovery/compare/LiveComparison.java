@@ -14,10 +14,7 @@ public record LiveComparison(
     this(difference, ReferenceChange.NONE, write);
   }
 
-  /**
-   * Returns a comparison whose write does nothing, for an item that needs no write or can't be
-   * written.
-   */
+  /** Returns the result for an item that needs no write, or can't be written. */
   public static LiveComparison withoutWrite(Difference difference) {
     return new LiveComparison(difference, () -> {});
   }

@@ -16,10 +16,6 @@ public final class OneWaySettings {
 
   private OneWaySettings() {}
 
-  /**
-   * Returns whether reverting an item from its current fields to its old ones needs a pause,
-   * because Vault's API can't make that change.
-   */
   public static boolean needsPause(
       ParsedStorageKey parsedKey, JsonObject oldFields, JsonObject currentFields) {
     return parsedKey.isTransitKey()
@@ -28,18 +24,12 @@ public final class OneWaySettings {
             && !urlFieldsToUnset(oldFields, currentFields).isEmpty();
   }
 
-  /**
-   * Returns the transit key settings that were off in {@code oldFields} and are on in {@code
-   * currentFields}, and that Vault's API can't turn off again.
-   */
+  /** Returns the transit key flags that have been turned on, which the API can't turn off. */
   public static List<String> flagsToTurnOff(JsonObject oldFields, JsonObject currentFields) {
     return newlySetFields(oldFields, currentFields, "exportable", "allow_plaintext_backup");
   }
 
-  /**
-   * Returns the cluster URL fields of a PKI engine that were unset in {@code oldFields} and are set
-   * in {@code currentFields}. Vault's API can't unset them again.
-   */
+  /** Returns the PKI cluster URLs that have been set, which the API can't unset. */
   public static List<String> urlFieldsToUnset(JsonObject oldFields, JsonObject currentFields) {
     return newlySetFields(oldFields, currentFields, "path", "aia_path");
   }

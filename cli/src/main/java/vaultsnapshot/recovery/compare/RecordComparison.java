@@ -141,13 +141,7 @@ public final class RecordComparison {
     return revertsCredentials;
   }
 
-  /**
-   * Returns a comparison that renames the running cluster's item instead of overwriting it, so that
-   * it stays next to the recovered one.
-   *
-   * @param name the current item's new name
-   * @param newPath the current item's Vault path after the rename
-   */
+  /** Renames the current item instead of overwriting it, so it stays next to the recovered one. */
   public RecordComparison withCurrentRenamedTo(String name, FullPath newPath) throws IOException {
     StoredItem current = liveItem.orElseThrow();
     String oldName = current.path().substring(current.path().lastIndexOf('/') + 1);
@@ -179,10 +173,6 @@ public final class RecordComparison {
     return new RecordComparison(this, new Write(difference, records));
   }
 
-  /**
-   * Returns the storage records to write or delete. For a deleted item, records that it has left
-   * behind are written even if they are unchanged, because the server can delete them at any time.
-   */
   public List<RecordChange> recordChanges(String path, String mountId) {
     Map<String, byte[]> own = liveItem.map(StoredItem::records).orElse(Map.of());
     Set<String> keys = new TreeSet<>(write.records().keySet());
@@ -199,10 +189,6 @@ public final class RecordComparison {
         .toList();
   }
 
-  /**
-   * Returns the IDs that recovering this item creates or removes, and the references to other items
-   * that it gains or loses.
-   */
   public ReferenceChange referenceChange(NamespacedMount mount) {
     Optional<ItemPart> current = liveItem.flatMap(StoredItem::mainPart);
     Optional<ItemPart> writtenPart = oldItem.flatMap(StoredItem::mainPart);
@@ -242,10 +228,7 @@ public final class RecordComparison {
         .anyMatch(key -> !Arrays.equals(current.get(key), write.records().get(key)));
   }
 
-  /**
-   * Returns the username or AppRole role ID that the item has after the write, by which Vault
-   * tracks user lockouts. Returns empty if the item is neither a user nor an AppRole role.
-   */
+  /** Returns the username or role ID after the write, by which Vault tracks user lockouts. */
   public Optional<Secret> userLockoutName(Mount mount) {
     StoredItem item =
         revertsCredentials && oldItem.isPresent() ? oldItem.get() : liveItem.orElseThrow();
@@ -271,10 +254,7 @@ public final class RecordComparison {
         .withRemarks(State.WOULD_DESTROY_VALUE, remarks);
   }
 
-  /**
-   * Returns the difference for an item that was deleted from the running cluster. It has remarks on
-   * the item's credentials, which may have changed between the snapshot and the deletion.
-   */
+  /** Adds remarks on credentials, which may have changed between the snapshot and the deletion. */
   private static Difference differenceOfMissingItem(StoredItem item) {
     RecordType type = item.parsedKey().type();
     List<Note> remarks = new ArrayList<>();

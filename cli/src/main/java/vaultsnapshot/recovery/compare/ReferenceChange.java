@@ -56,10 +56,7 @@ public final class ReferenceChange {
         Set.of());
   }
 
-  /**
-   * Returns this change with the IDs that the write creates and removes, given the item's own IDs
-   * before and after the write.
-   */
+  /** Sets the created and removed IDs, given the item's own IDs before and after the write. */
   public ReferenceChange withItemIds(Set<String> idsBefore, Set<String> idsAfter) {
     return new ReferenceChange(
         gainedReferences,
@@ -82,10 +79,7 @@ public final class ReferenceChange {
         gainedReferences, droppedReferences, createdIds, removedIds, replacedItemIds, ids);
   }
 
-  /**
-   * Returns only this change's dependencies. They must exist even if the item isn't written,
-   * whereas its IDs and references then stay as they are.
-   */
+  /** Keeps only the dependencies, which must exist even if the item isn't written. */
   public ReferenceChange dependenciesOnly() {
     return NONE.withDependencies(dependencyIds);
   }

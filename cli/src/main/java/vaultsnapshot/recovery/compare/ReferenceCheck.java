@@ -28,7 +28,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * references, and the {@link ItemDependencies} that stay missing.
  */
 public final class ReferenceCheck {
-  private final Map<String, ReferenceChange> changes;
+
   private final Function<String, Optional<IdOwner>> oldOwnerLookup;
   private final ItemIdLookup clusterIds;
 
@@ -53,7 +53,7 @@ public final class ReferenceCheck {
       Map<String, ReferenceChange> changes,
       Function<String, Optional<IdOwner>> oldOwnerLookup,
       ItemIdLookup clusterIds) {
-    this.changes = changes;
+
     this.oldOwnerLookup = oldOwnerLookup;
     this.clusterIds = clusterIds;
 
@@ -69,20 +69,19 @@ public final class ReferenceCheck {
   /**
    * Checks all writes of one plan together.
    *
-   * @param changes the effect of each write on IDs, by the item's Vault path including its
-   *     namespace
+   * @param changes the effect of each write on IDs, by the item's full Vault path
    * @param apiLookup the lookup of the running cluster's IDs through Vault's API; empty to look
    *     them up in a fresh snapshot instead
    */
   public static Result run(
       Map<String, ReferenceChange> changes, IdIndexes indexes, Optional<ItemIdLookup> apiLookup)
       throws IOException, InterruptedException {
-    return changes.isEmpty()
-        ? new Result(Map.of(), Map.of(), Map.of())
-        : run(
-            changes,
-            indexes.olderIndex()::ownerOf,
-            apiLookup.isPresent() ? apiLookup.get() : indexes.currentIndex());
+    if (changes.isEmpty()) {
+      return new Result(Map.of(), Map.of(), Map.of());
+    }
+    ReferenceIndex olderIndex = indexes.olderIndex();
+    ItemIdLookup currentIds = apiLookup.isPresent() ? apiLookup.get() : indexes.currentIndex();
+    return run(changes, olderIndex::ownerOf, currentIds);
   }
 
   static Result run(
@@ -91,7 +90,7 @@ public final class ReferenceCheck {
       ItemIdLookup clusterIds)
       throws IOException, InterruptedException {
     ReferenceCheck check = new ReferenceCheck(changes, oldOwnerLookup, clusterIds);
-    for (Map.Entry<String, ReferenceChange> change : check.changes.entrySet()) {
+    for (Map.Entry<String, ReferenceChange> change : changes.entrySet()) {
       check.checkGainedReferences(change.getKey(), change.getValue());
       check.checkRemovedIds(change.getKey(), change.getValue());
       check.checkDependencies(change.getKey(), change.getValue());

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
@@ -28,10 +29,7 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  * policies. It doesn't depend on the kind of item, so it also covers plugins.
  */
 public final class ReferenceIndex implements ItemIdLookup {
-  /**
-   * The storage prefixes in {@code sys/} that are searched for references. The rest of {@code sys/}
-   * is skipped, because it can have millions of records.
-   */
+  /** The only parts of {@code sys/} that are searched. The rest can have millions of records. */
   private static final List<String> SYSTEM_PREFIXES =
       List.of("policy/", "login-mfa/", "token/roles/", "external-keys/");
 
@@ -55,20 +53,19 @@ public final class ReferenceIndex implements ItemIdLookup {
         default -> searchedPrefixes.add(prefix);
       }
     }
-    StorageKeyParser keyParser = new StorageKeyParser(mounts.snapshot());
-    Instant takenAt = mounts.snapshot().takenAt();
-    mounts
-        .snapshot()
-        .scan(
-            searchedPrefixes,
-            (key, content) -> {
-              ParsedStorageKey parsedKey = keyParser.parse(key);
-              NamespacedMount mount = mountsByPrefix.get(parsedKey.mountStoragePrefix());
-              if (mount != null && isConfiguration(parsedKey.type().form())) {
-                RecordReader.read(parsedKey, content.read(), takenAt)
-                    .forEach(item -> add(item, mount));
-              }
-            });
+
+    OpenSnapshot snapshot = mounts.snapshot();
+    StorageKeyParser keyParser = new StorageKeyParser(snapshot);
+    Instant takenAt = snapshot.takenAt();
+    snapshot.scan(
+        searchedPrefixes,
+        (key, content) -> {
+          ParsedStorageKey parsedKey = keyParser.parse(key);
+          NamespacedMount mount = mountsByPrefix.get(parsedKey.mountStoragePrefix());
+          if (mount != null && isConfiguration(parsedKey.type().form())) {
+            RecordReader.read(parsedKey, content.read(), takenAt).forEach(item -> add(item, mount));
+          }
+        });
   }
 
   private static boolean isConfiguration(RecordType.RecordFormat form) {

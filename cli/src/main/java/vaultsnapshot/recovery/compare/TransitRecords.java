@@ -22,7 +22,6 @@ final class TransitRecords {
    * minimum on, and the server doesn't load others from the archive by itself.
    *
    * @param mainRecord the main record with the reverted settings, which is modified in place
-   * @param currentItem the transit key in the running cluster
    * @return a problem if some of the allowed versions have been trimmed, and so no longer exist
    */
   static List<Note> copyVersionsFromArchive(JsonObject mainRecord, StoredItem currentItem)
@@ -40,13 +39,10 @@ final class TransitRecords {
         currentItem.records().getOrDefault(archiveKey, RecordComparison.toBytes(Json.of()));
     List<JsonObject> archivedVersions = Json.objects(StoredJson.parse(archiveKey, archive), "keys");
     JsonObject versions = Json.objectOrEmpty(mainRecord, "keys");
-    for (long version = minVersion;
-        version - minAvailableVersion < archivedVersions.size();
-        version++) {
-      versions
-          .asMap()
-          .putIfAbsent(
-              Long.toString(version), archivedVersions.get((int) (version - minAvailableVersion)));
+    // The archive starts at the oldest version that hasn't been trimmed.
+    for (long i = minVersion - minAvailableVersion; i < archivedVersions.size(); i++) {
+      String version = Long.toString(minAvailableVersion + i);
+      versions.asMap().putIfAbsent(version, archivedVersions.get((int) i));
     }
     return minVersion == wantedMinVersion
         ? List.of()

@@ -13,12 +13,7 @@ final class ByteFilterInputStream extends InputStream {
 
   @FunctionalInterface
   interface ByteFilter {
-    /**
-     * Returns whether to keep a byte.
-     *
-     * @param value the byte to keep or drop
-     * @param next the following byte, or -1 at the end of the stream
-     */
+    /** Returns whether to keep a byte. At the end of the stream, {@code next} is -1. */
     boolean keeps(int value, int next);
   }
 

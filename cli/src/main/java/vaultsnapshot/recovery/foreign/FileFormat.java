@@ -53,16 +53,14 @@ enum FileFormat {
       Kind.UNUSABLE,
       "Vault can't restore it. If you have the node's whole data directory, follow"
           + " docs/outage/quorum-lost.md."),
-  // Without --pinentry-mode loopback, gpg can't ask for a passphrase while it reads from standard
-  // input.
+  // Without --pinentry-mode loopback, gpg can't ask for a passphrase while it reads from stdin.
   GPG(
       "-----BEGIN PGP MESSAGE|(\\x84.|\\x85..|\\xc1..?)[\\x03\\x06]|[\\x8c\\xc3].[\\x04-\\x06]",
       "data encrypted with gpg",
       Kind.ENCRYPTED,
       "",
       "gpg --pinentry-mode loopback --decrypt"),
-  // No command can be suggested, because the file records neither the cipher nor the key derivation
-  // function.
+  // No command is suggested, because the file records neither its cipher nor its key derivation.
   OPENSSL(
       "Salted__",
       "data encrypted with 'openssl enc'",
@@ -78,8 +76,7 @@ enum FileFormat {
       "data encrypted with age",
       Kind.ENCRYPTED,
       "Decrypt it with 'age --decrypt', and your identity file or passphrase."),
-  // A gzip file that was re-encoded as text. Its second byte isn't ASCII, so any re-encoding
-  // changes that byte, and the pattern looks for this.
+  // Any re-encoding as text changes a gzip file's second byte, which isn't ASCII.
   RECODED_AS_TEXT(
       "(\\xef\\xbb\\xbf)?\\x1f(\\?|[\\xc2-\\xef][\\x80-\\xbf]{1,2})\\x08|(\\xff\\xfe)?\\x1f\\x00..\\x08\\x00",
       "a gzip file that was saved as text, for example by PowerShell's '>'",
@@ -90,8 +87,7 @@ enum FileFormat {
       FileFormat.TEXT_CHAR_REGEX + "++(?=\\x1f\\x8b\\x08)",
       "a file with extra text at the start",
       Kind.PACKED),
-  // The pattern allows zero bytes, because PowerShell writes UTF-16, which has a zero after each
-  // ASCII character.
+  // Zero bytes are allowed, because PowerShell's UTF-16 has one after each ASCII character.
   BASE64(
       FileFormat.OPTIONAL_BOM
           + "\\s*[A-Za-z0-9+/][A-Za-z0-9+/\\x00]{47}[A-Za-z0-9+/=\\s\\x00]*+\\z",
@@ -127,15 +123,11 @@ enum FileFormat {
 
   private static final String TEXT_CHAR_REGEX = "[\\s\\e\\x20-\\xff]";
 
-  /** A pattern for an optional UTF-8 or UTF-16 byte order mark. */
   private static final String OPTIONAL_BOM = "(\\xef\\xbb\\xbf|\\xff\\xfe)?";
 
   private static final String OPEN_FILE_ADVICE = "Open the file to see what it contains.";
 
-  /**
-   * Matches the decompressed start of a gzip file that wraps another gzip file, or a tar archive
-   * that doesn't begin like a snapshot.
-   */
+  /** Matches gunzipped bytes that are gzipped again, or a tar archive that isn't a snapshot. */
   private static final Pattern REPACKED_IN_GZIP =
       Pattern.compile("\\x1f\\x8b|(?!meta\\.json\\x00).{257}ustar", Pattern.DOTALL);
 
@@ -210,9 +202,7 @@ enum FileFormat {
         && SNAPSHOT.signature.matcher(content).lookingAt();
   }
 
-  /**
-   * Returns the format of a file without its second gzip layer, which the CLI removes by itself.
-   */
+  /** Looks past a second gzip layer, which the CLI removes by itself. */
   static FileFormat detectInsideDoubleGzip(byte[] firstBytes) {
     return detect(
         OuterGzip.isDoubleGzipped(firstBytes) ? OuterGzip.gunzipHead(firstBytes) : firstBytes);

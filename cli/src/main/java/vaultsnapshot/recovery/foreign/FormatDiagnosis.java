@@ -23,9 +23,7 @@ record FormatDiagnosis(
       new FormatDiagnosis(
           List.of(FileFormat.SNAPSHOT.description), Kind.SNAPSHOT, Optional.of(List.of()), "");
 
-  /**
-   * Returns the diagnosis for a format that is recognized, but not unpacked to inspect its content.
-   */
+  /** Diagnoses a format that is recognized, but isn't unpacked to inspect its content. */
   static FormatDiagnosis of(FileFormat format) {
     return new FormatDiagnosis(
         List.of(format.description),
@@ -40,13 +38,12 @@ record FormatDiagnosis(
     return new FormatDiagnosis(List.of(description), kind, Optional.empty(), advice);
   }
 
-  /** Adds an outer layer, such as a compression, to the diagnosis. */
+  /** Describes one more outer layer. Add its command with {@link #withLeadingCommands}. */
   FormatDiagnosis withOuterLayer(FileFormat layer) {
     return new FormatDiagnosis(
         join(List.of(layer.description), layerDescriptions), kind, pipeline, advice);
   }
 
-  /** Returns this diagnosis with shell commands added to the start of its extraction pipeline. */
   FormatDiagnosis withLeadingCommands(String... leadingCommands) {
     return new FormatDiagnosis(
         layerDescriptions,
@@ -55,10 +52,7 @@ record FormatDiagnosis(
         advice);
   }
 
-  /**
-   * Replaces the pipeline with advice to unpack manually, for archives in which tar or unzip might
-   * not extract the right content.
-   */
+  /** Drops the pipeline of an archive from which tar or unzip might extract the wrong content. */
   FormatDiagnosis withManualUnpacking() {
     return pipeline.isEmpty()
         ? this

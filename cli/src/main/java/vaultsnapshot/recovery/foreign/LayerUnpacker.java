@@ -17,6 +17,7 @@ import vaultsnapshot.core.archive.ArchiveVerifier;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
+import vaultsnapshot.recovery.foreign.ByteFilterInputStream.ByteFilter;
 import vaultsnapshot.recovery.foreign.FileFormat.Kind;
 
 /**
@@ -24,8 +25,7 @@ import vaultsnapshot.recovery.foreign.FileFormat.Kind;
  * inside. It does the same as the shell command that it suggests to the user, so a command is
  * suggested only if everything readable in the file is intact. Nothing is written to disk.
  *
- * @param newDirectory an unused name for a directory into which the suggested command can unpack
- *     files
+ * @param newDirectory an unused name for the directory that the suggested command unpacks into
  */
 record LayerUnpacker(String newDirectory) {
   /** Limits the recursion, because an archive can contain itself. */
@@ -35,7 +35,6 @@ record LayerUnpacker(String newDirectory) {
    * Identifies a file's format, and how to extract a snapshot from it. Returns empty for a snapshot
    * that is plain or only gzipped again, even if it is damaged.
    *
-   * @param firstBytes the file's first bytes
    * @param in the whole file, including those bytes
    */
   Optional<FormatDiagnosis> examine(byte[] firstBytes, InputStream in) throws IOException {
@@ -56,11 +55,8 @@ record LayerUnpacker(String newDirectory) {
   private FormatDiagnosis examine(InputStream content, int depth) throws IOException {
     InputStream in = bufferWithoutClosing(content);
     byte[] firstBytes = peekFirstBytes(in);
-    return examineAs(
-        depth > MAX_DEPTH ? FileFormat.UNKNOWN : FileFormat.detect(firstBytes),
-        firstBytes,
-        in,
-        depth);
+    FileFormat format = depth > MAX_DEPTH ? FileFormat.UNKNOWN : FileFormat.detect(firstBytes);
+    return examineAs(format, firstBytes, in, depth);
   }
 
   private FormatDiagnosis examineAs(FileFormat format, byte[] firstBytes, InputStream in, int depth)
@@ -73,19 +69,16 @@ record LayerUnpacker(String newDirectory) {
             yield examineInsideLayer(format, content, depth).withLeadingCommands("gunzip");
           }
         }
-        case BASE64 ->
-            examineInsideLayer(
-                    format,
-                    Base64.getDecoder()
-                        .wrap(new ByteFilterInputStream(in, LayerUnpacker::isBase64Char)),
-                    depth)
-                .withLeadingCommands("LC_ALL=C tr -cd 'A-Za-z0-9+/='", "base64 -d");
-        case TERMINAL_MANGLED ->
-            examineInsideLayer(
-                    format,
-                    new ByteFilterInputStream(in, (value, next) -> value != '\r' || next != '\n'),
-                    depth)
-                .withLeadingCommands("perl -C0 -pe 's/\\r\\n/\\n/'");
+        case BASE64 -> {
+          InputStream text = new ByteFilterInputStream(in, LayerUnpacker::isBase64Char);
+          yield examineInsideLayer(format, Base64.getDecoder().wrap(text), depth)
+              .withLeadingCommands("LC_ALL=C tr -cd 'A-Za-z0-9+/='", "base64 -d");
+        }
+        case TERMINAL_MANGLED -> {
+          ByteFilter crlfToLf = (value, next) -> value != '\r' || next != '\n';
+          yield examineInsideLayer(format, new ByteFilterInputStream(in, crlfToLf), depth)
+              .withLeadingCommands("perl -C0 -pe 's/\\r\\n/\\n/'");
+        }
         case GZIP_AFTER_TEXT -> {
           int length = format.signatureLengthIn(firstBytes);
           in.skipNBytes(length);
@@ -93,8 +86,7 @@ record LayerUnpacker(String newDirectory) {
               .withLeadingCommands("tail -c +" + (length + 1));
         }
         case TAR -> examineTar(in, depth).withOuterLayer(format);
-        // unzip can't read from a pipe, so a zip archive inside another format must be unpacked
-        // manually.
+        // unzip can't read from a pipe, so a nested zip archive must be unpacked manually.
         case ZIP ->
             (depth == 0 ? examineZip(in, depth) : examineZip(in, depth).withManualUnpacking())
                 .withOuterLayer(format);
@@ -113,8 +105,7 @@ record LayerUnpacker(String newDirectory) {
   }
 
   /**
-   * Returns whether a failure comes from an interruption or the file's source, such as S3, instead
-   * of its content.
+   * Returns whether the cause is an interruption or the source, such as S3, and not the content.
    */
   private static boolean isSourceFailure(IOException failure) {
     return failure instanceof InterruptedIOException
@@ -160,8 +151,7 @@ record LayerUnpacker(String newDirectory) {
   private FormatDiagnosis examineZip(InputStream in, int depth) throws IOException {
     SnapshotMemberFinder memberFinder =
         new SnapshotMemberFinder(content -> examine(content, depth + 1));
-    // File names in a zip archive don't need to be UTF-8, so decode them as ISO 8859-1, which
-    // accepts all bytes.
+    // Names in a zip archive don't need to be UTF-8, and ISO 8859-1 accepts all bytes.
     try (ZipInputStream zip = new ZipInputStream(in, StandardCharsets.ISO_8859_1)) {
       for (ZipEntry entry = zip.getNextEntry();
           entry != null && memberFinder.needsMoreMembers();
@@ -183,7 +173,6 @@ record LayerUnpacker(String newDirectory) {
     return value == '+' || value == '/' || (value < 128 && Character.isLetterOrDigit(value));
   }
 
-  /** Buffers a stream. Closing the result doesn't close the underlying stream. */
   static InputStream bufferWithoutClosing(InputStream in) {
     return new BufferedInputStream(in, FileFormat.START_BYTES) {
       @Override

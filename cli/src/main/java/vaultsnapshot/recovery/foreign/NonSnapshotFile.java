@@ -14,10 +14,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.foreign.FileFormat.Kind;
 
-/**
- * Explains why a file isn't a plain Raft snapshot: what it is instead, and how to get the snapshot
- * out of it.
- */
+/** Explains what a file is if it isn't a plain snapshot, and how to extract the snapshot. */
 public final class NonSnapshotFile {
   private final String location;
   private final String awsOptions;
@@ -58,11 +55,9 @@ public final class NonSnapshotFile {
   }
 
   private String unusableFileMessage(FormatDiagnosis diagnosis) {
-    String advice =
-        diagnosis
-            .pipeline()
-            .map(commands -> extractionAdvice(diagnosis, commands))
-            .orElse(diagnosis.advice());
+    Optional<String> extraction =
+        diagnosis.pipeline().map(steps -> extractionAdvice(diagnosis, steps));
+    String advice = extraction.orElse(diagnosis.advice());
     return "%s can't be used as a Raft snapshot. It is %s. %s"
         .formatted(
             Printable.escapeLine(location),

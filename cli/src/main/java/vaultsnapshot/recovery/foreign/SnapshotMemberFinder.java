@@ -17,20 +17,14 @@ import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.foreign.FileFormat.Kind;
 
-/**
- * Finds the snapshot among the files of an archive. The archive can also contain an unpacked
- * snapshot's four files.
- */
+/** Finds the snapshot in an archive, either as one member or unpacked into its four files. */
 final class SnapshotMemberFinder {
   private static final List<String> SNAPSHOT_MEMBERS =
       List.of("meta.json", "state.bin", "SHA256SUMS", "SHA256SUMS.sealed");
 
   private static final int MAX_SUMS_BYTES = 8 << 10;
 
-  /**
-   * Matches names that are safe to pass to tar and unzip: without a leading dash, wildcards,
-   * escapes or path traversal.
-   */
+  /** Names that are safe for tar and unzip: no leading dash, wildcard, escape or path traversal. */
   private static final Pattern SAFE_MEMBER_NAME =
       Pattern.compile("(?!-|.*\\.\\./)[ -~&&[^*?\\[\\\\]]+");
 
@@ -42,10 +36,7 @@ final class SnapshotMemberFinder {
   /** The number of archive members so far that could be a backup. */
   private int candidateCount;
 
-  /**
-   * The SHA-256 hashes of an unpacked snapshot's files, such as {@code state.bin}, by file name.
-   * Only the first directory with such files counts.
-   */
+  /** The SHA-256 hashes of an unpacked snapshot's files, from the first directory that has any. */
   private final Map<String, String> hashesByFileName = new HashMap<>();
 
   private String unpackedDirectory = "";

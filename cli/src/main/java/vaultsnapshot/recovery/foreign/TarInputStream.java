@@ -10,9 +10,7 @@ import java.util.regex.Pattern;
 import vaultsnapshot.core.archive.TarHeader;
 import vaultsnapshot.core.stream.BulkReadInputStream;
 
-/**
- * Reads the files of any tar archive. Reading from this stream returns the current file's content.
- */
+/** Reads any tar archive. The stream's own read methods return the current file's content. */
 final class TarInputStream extends BulkReadInputStream {
   private static final char GNU_LONG_NAME = 'L';
   private static final int MAX_NAME_BYTES = 8 << 10;

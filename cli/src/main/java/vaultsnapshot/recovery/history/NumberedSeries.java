@@ -36,7 +36,6 @@ final class NumberedSeries {
                 .collect(Collectors.joining("(\\d++)", "", EXTRA_EXTENSIONS_REGEX)));
   }
 
-  /** Returns whether a file is in the series, and has a higher number than the snapshot. */
   boolean hasHigherNumber(HistoryFile file) {
     return compareNumbers(file, snapshot) > 0;
   }

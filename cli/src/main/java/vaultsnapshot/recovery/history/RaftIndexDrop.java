@@ -8,7 +8,6 @@ import java.util.stream.IntStream;
  * never decreases, so they may be from different clusters, or one may have a wrong time.
  */
 public record RaftIndexDrop(HistoryFile newerSnapshot, HistoryFile olderSnapshot) {
-  /** Returns all drops in a list of snapshots, newest first. */
   public static List<RaftIndexDrop> findAll(List<HistoryFile> newestFirst) {
     return IntStream.range(1, newestFirst.size())
         .mapToObj(i -> new RaftIndexDrop(newestFirst.get(i - 1), newestFirst.get(i)))

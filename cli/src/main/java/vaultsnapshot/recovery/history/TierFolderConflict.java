@@ -59,8 +59,7 @@ public record TierFolderConflict(List<HistoryFile> sample) {
   }
 
   /**
-   * Returns whether the history should leave out its tier folders. It should if a backup job still
-   * stores snapshots outside them. An old manual snapshot there isn't reason enough.
+   * They are skipped if a job still stores snapshots outside them, but not for an old manual one.
    */
   boolean shouldSkipTierFolders() {
     HistoryFile newestSnapshot = sample.getFirst();

@@ -26,10 +26,7 @@ import vaultsnapshot.recovery.tasks.ParallelCalls;
  * snapshot was stored with. Only the environment variable RETENTION_DAYS can shorten it.
  */
 public record EarlyDeletionSearch(SnapshotCatalog catalog) {
-  /**
-   * The default of the stack parameter RetentionDays. It applies if the settings that a deleted
-   * snapshot was stored with are unknown.
-   */
+  /** The default of the stack parameter RetentionDays, for snapshots with unknown settings. */
   private static final RetentionDays DEFAULT_RETENTION = new RetentionDays(2, 14, 60, 400);
 
   /** Returns the S3 keys of the snapshots that were deleted early, oldest first. */
@@ -43,10 +40,7 @@ public record EarlyDeletionSearch(SnapshotCatalog catalog) {
         deletedSnapshots, listing, readRetentionBySnapshot(deletedSnapshots, listing));
   }
 
-  /**
-   * Like {@link #find}, but judges only the wanted snapshots that no longer exist, and ignores
-   * misdated ones.
-   */
+  /** Like {@link #find}, but only for wanted snapshots that are still missing and not misdated. */
   public List<String> findAbsent(Predicate<SnapshotName> isWanted)
       throws IOException, InterruptedException {
     Map<SnapshotName, DeletedObject> deletedSnapshots =
@@ -62,16 +56,15 @@ public record EarlyDeletionSearch(SnapshotCatalog catalog) {
         deletedSnapshots, listing, readRetentionBySnapshot(snapshotsToJudge, listing));
   }
 
-  /** Returns the retention periods that apply to each deleted snapshot. */
   private Map<SnapshotName, RetentionDays> readRetentionBySnapshot(
       Map<SnapshotName, DeletedObject> deletedSnapshots, SnapshotListing listing)
       throws IOException, InterruptedException {
     Map<SnapshotName, RetentionDays> retentionBySnapshot = new ConcurrentHashMap<>();
     Optional<RetentionDays> configuredRetention = catalog.bucket().settings().retentionDays();
     if (configuredRetention.isPresent()) {
-      deletedSnapshots
-          .keySet()
-          .forEach(name -> retentionBySnapshot.put(name, configuredRetention.get()));
+      for (SnapshotName name : deletedSnapshots.keySet()) {
+        retentionBySnapshot.put(name, configuredRetention.get());
+      }
       return retentionBySnapshot;
     }
     Optional<RetentionDays> newestRetention =
@@ -92,10 +85,7 @@ public record EarlyDeletionSearch(SnapshotCatalog catalog) {
     return retentionBySnapshot;
   }
 
-  /**
-   * Returns the retention settings in a deleted snapshot's metadata, or nothing if they can't be
-   * read. The request needs s3:GetObjectVersion, which read-only credentials can lack.
-   */
+  /** The request needs s3:GetObjectVersion, which read-only credentials can lack. */
   private Optional<RetentionDays> readStoredRetention(DeletedObject object)
       throws IOException, InterruptedException {
     return Task.runOrEmptyOnPermanentFailure(

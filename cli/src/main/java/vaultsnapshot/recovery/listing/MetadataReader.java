@@ -58,10 +58,7 @@ public record MetadataReader(SnapshotCatalog catalog) {
     }
   }
 
-  /**
-   * Returns why a snapshot can't be read now, or nothing if it is readable. Sends an S3 request
-   * only if objects of its storage class can be archived.
-   */
+  /** Sends an S3 request only if objects of the snapshot's storage class can be archived. */
   public Optional<String> findUnreadableReason(ListedSnapshot listed)
       throws BucketException, InterruptedException {
     if (!BucketObject.mayBeArchived(listed.storageClass())) {

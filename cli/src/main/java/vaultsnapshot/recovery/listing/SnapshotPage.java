@@ -32,7 +32,6 @@ public record SnapshotPage(
   /**
    * One snapshot on the page.
    *
-   * @param takenAt when the snapshot was taken
    * @param retention the value of the snapshot's retention tag, or else its retention tier; absent
    *     for the newest snapshots, which have no tier
    * @param keptUntil when the snapshot's retention period expires; absent if it doesn't expire

@@ -91,8 +91,7 @@ public record SnapshotPageReader(
   }
 
   /**
-   * Skips the newer snapshots instead of searching for the page's first snapshot, which may have
-   * expired since the previous page was read.
+   * Doesn't search for {@code pageStart} itself, which may have expired since the previous page.
    */
   private static List<ListedSnapshot> startingAt(
       SnapshotName pageStart, List<ListedSnapshot> newestFirst) {
@@ -131,12 +130,7 @@ public record SnapshotPageReader(
     }
   }
 
-  /**
-   * Returns why the newest snapshot, or else the newest scheduled one, can't be read, even if it
-   * isn't on this page. A manual snapshot doesn't show that the scheduled ones can be read.
-   *
-   * @param listing a listing with at least one snapshot
-   */
+  /** Checks the newest scheduled snapshot too, because a readable manual one says nothing of it. */
   private static Optional<ExplainedException> findFailureOfNewest(
       SnapshotListing listing,
       SnapshotRowReader rowReader,

@@ -37,8 +37,7 @@ final class AliasMerge {
   private final Map<String, OwnedAlias> nowById;
 
   /**
-   * The auth methods by accessor. Each is taken from the first state that has it: before the
-   * incident, after it, or now.
+   * Each auth method is from the first state that has it: before the incident, after it, or now.
    */
   private final Map<String, MountState> authMethodsByAccessor = new HashMap<>();
 
@@ -57,10 +56,7 @@ final class AliasMerge {
       return owner.aliasNameKey(alias);
     }
 
-    /**
-     * Returns a key that two aliases share if their owner can't have both. An entity can have one
-     * alias per auth method, and a group only one in total.
-     */
+    /** An entity can have one alias per auth method, and a group only one in total. */
     String ownerSlotKey() {
       return owner.id() + (owner.isEntity() ? alias.accessor() : "");
     }
@@ -84,11 +80,7 @@ final class AliasMerge {
     }
   }
 
-  /**
-   * Creates the merge of one namespace's aliases.
-   *
-   * @param recoveredMountUuids the UUIDs of the deleted auth methods that this run recovers
-   */
+  /** Takes the UUIDs of the deleted auth methods that this run recovers. */
   AliasMerge(
       IdentityDraft draft,
       UndoSelection selection,
@@ -128,10 +120,7 @@ final class AliasMerge {
     }
   }
 
-  /**
-   * Removes an alias that the incident added. If the incident also added the alias's entity or
-   * group, both are kept.
-   */
+  /** Marks an alias that the incident added for removal, unless its owner is new too. */
   private void decideOnAddition(OwnedAlias addedAlias) {
     OwnedAlias current = nowById.get(addedAlias.id());
     if (current == null
@@ -150,11 +139,7 @@ final class AliasMerge {
     }
   }
 
-  /**
-   * Returns whether an alias that the incident added replaces an old alias of the same owner and
-   * name, whose auth method is gone. The added alias is then kept, because the user needs it to log
-   * in.
-   */
+  /** The user needs such an alias to log in, because the old one's auth method is gone. */
   private boolean replacesAliasOfGoneMethod(OwnedAlias addedAlias) {
     Identity owner = draft.before.get(addedAlias.owner().id()).orElseThrow();
     return owner.aliases().stream()
@@ -232,10 +217,7 @@ final class AliasMerge {
     }
   }
 
-  /**
-   * Returns whether the incident replaced this alias with a new one for the same name and auth
-   * method, and somebody has deleted the new alias since.
-   */
+  /** Returns whether the incident recreated this alias, and the new one has been deleted since. */
   private boolean hasDeletedSuccessor(OwnedAlias old) {
     return draft.after.get(old.owner().id()).stream()
         .flatMap(owner -> owner.aliases().stream())
@@ -245,10 +227,7 @@ final class AliasMerge {
                 && !nowById.containsKey(alias.id()));
   }
 
-  /**
-   * Returns whether the user's selection includes the incident's change to an alias. An alias that
-   * the incident moved is selected through either its old or its new owner.
-   */
+  /** An alias that the incident moved is selected through either its old or its new owner. */
   private boolean isChangeSelected(OwnedAlias old, @Nullable OwnedAlias after) {
     if (!draft.options.overwritesExisting()) {
       return isSelected(old) && isRecoverableWithoutOverwriting(old);
@@ -260,10 +239,7 @@ final class AliasMerge {
     return isSelected && refsOf(old).noneMatch(selection::excludes);
   }
 
-  /**
-   * Returns whether an alias comes back with its deleted owner, or was selected on its own. Only an
-   * alias of a local auth method is an item of its own.
-   */
+  /** Only an alias of a local auth method can be recovered without its deleted owner. */
   private boolean isRecoverableWithoutOverwriting(OwnedAlias old) {
     String owner = old.owner().id();
     if (draft.wasDeletedByIncident(owner)) {
@@ -273,7 +249,6 @@ final class AliasMerge {
     return old.alias().isLocal() && wasDeleted && selection.selects(refOfLocalAlias(old));
   }
 
-  /** Returns whether the user selected this alias's auth method, which the incident disabled. */
   private boolean belongsToSelectedDeletedMethod(OwnedAlias old) {
     return methodOf(old)
         .filter(method -> states.after.mount(method.uuid()).isEmpty())
@@ -311,10 +286,7 @@ final class AliasMerge {
     }
   }
 
-  /**
-   * Reports that an alias can't be reverted because of another alias. The report gives the other
-   * alias's owner and auth method but not its name, which can be a secret AppRole role ID.
-   */
+  /** Leaves out the alias's name, which can be a secret AppRole role ID. */
   private void reportConflict(OwnedAlias old, OwnedAlias blocker) {
     draft.reportUnreverted(
         old.owner().id(),
@@ -442,11 +414,7 @@ final class AliasMerge {
         && refsOf(ownedAlias).noneMatch(selection::excludes);
   }
 
-  /**
-   * Returns the items through which the user can select an alias: its entity or group and, if its
-   * auth method is local, the alias itself. The {@code diff} command lists a local alias as an item
-   * of its own.
-   */
+  /** An alias is selected through its owner. {@code diff} lists a local alias as an item too. */
   private Stream<ItemRef> refsOf(OwnedAlias ownedAlias) {
     ItemRef owner = draft.refOf(ownedAlias.owner().id());
     return ownedAlias.alias().isLocal()

@@ -15,10 +15,7 @@ import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
-/**
- * The merge rules for the issuers and keys of PKI and SSH engines, whose storage records refer to
- * each other.
- */
+/** The merge rules for PKI and SSH issuers and keys, whose storage records refer to each other. */
 public final class CaRecords {
   private static final Pattern CA_RECORD_KEY_PATTERN =
       Pattern.compile("config/(issuers|keys|(issuer|key)/.+)");
@@ -27,21 +24,15 @@ public final class CaRecords {
   private final Map<String, StoredItem> laterItems;
 
   /**
-   * Creates the rules for one pair of states. Both maps are keyed by item ID, and must include
-   * every record that {@link #mustBeLoaded} selects.
-   *
-   * @param oldItems the items in the snapshot to recover from
-   * @param laterItems the items in the later state that the snapshot is compared with
+   * Takes the items of the snapshot to recover from and of a later state, by item ID. Both must
+   * include every record that {@link #mustBeLoaded} selects, even if the user didn't select it.
    */
   public CaRecords(Map<String, StoredItem> oldItems, Map<String, StoredItem> laterItems) {
     this.oldItems = oldItems;
     this.laterItems = laterItems;
   }
 
-  /**
-   * Returns whether this class needs a storage record even if the user didn't select it. It needs
-   * all issuers and keys, and the settings that name the default issuer and key.
-   */
+  /** Selects all issuers and keys, and the settings that name the default issuer and key. */
   public static boolean mustBeLoaded(ParsedStorageKey parsedKey) {
     return (parsedKey.type().holdsKeyMaterial() || parsedKey.type().form().hasDefaults())
         && CA_RECORD_KEY_PATTERN.matcher(parsedKey.relativeKey()).matches();
@@ -53,8 +44,7 @@ public final class CaRecords {
   }
 
   /**
-   * Returns the certificate or key material, which identifies an issuer or key even after it was
-   * reimported with another ID.
+   * Returns the mount and the certificate or key, which stay the same if a reimport changes IDs.
    */
   public static Optional<String> certificateOrKeyOf(StoredItem item) {
     if (!item.parsedKey().type().holdsKeyMaterial()
@@ -63,16 +53,12 @@ public final class CaRecords {
     }
     return Json.text(item.fields(), "certificate")
         .or(() -> Json.text(item.fields(), "private_key"))
-        // A key that is held in an external KMS or HSM has an empty private_key, so its public key
-        // identifies it.
+        // A key in an external KMS or HSM has an empty private_key.
         .filter(text -> !text.isEmpty())
         .or(() -> Json.text(item.fields(), "public_key"))
         .map(text -> item.parsedKey().mountStoragePrefix() + text.strip());
   }
 
-  /**
-   * Returns whether two items have the same certificate or key material, even if their IDs differ.
-   */
   public static boolean haveSameCertificateOrKey(StoredItem one, StoredItem other) {
     return certificateOrKeyOf(one).isPresent()
         && certificateOrKeyOf(one).equals(certificateOrKeyOf(other));
@@ -113,10 +99,7 @@ public final class CaRecords {
     return item == null ? "" : Json.text(item.fields(), "default").orElse("");
   }
 
-  /**
-   * Returns the storage key of the default issuer or key, if the item is {@code config/issuers} or
-   * {@code config/keys}.
-   */
+  /** Returns empty unless the item is {@code config/issuers} or {@code config/keys}. */
   public static Optional<String> storageKeyOfDefault(StoredItem settings) {
     if (!settings.parsedKey().relativeKey().matches("config/(issuers|keys)")) {
       return Optional.empty();
@@ -125,10 +108,7 @@ public final class CaRecords {
         .map(id -> settings.parsedKey().storageKey().replaceFirst("s$", "/") + id);
   }
 
-  /**
-   * Returns whether the item is an issuer that has been revoked since the snapshot, so that writing
-   * its old storage record would lift the revocation.
-   */
+  /** Writing the old record of such an issuer would lift its revocation. */
   public static boolean isRevokedSince(StoredItem old, StoredItem now) {
     return isIssuer(old)
         && FieldRules.isSet(now.fields().get("revoked"))

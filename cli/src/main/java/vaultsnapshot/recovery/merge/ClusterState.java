@@ -12,8 +12,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * A cluster at one point in time: all its mounts, and those items that an incident has touched.
  *
  * @param mounts the mounts, by UUID
- * @param namespaces the paths of all namespaces except the root namespace, by their storage
- *     prefixes
+ * @param namespaces the paths of all namespaces except the root, by storage prefix
  * @param items roles, users, keys, policies and the like, by item ID
  * @param specialItems the items with a special storage format, such as the autopilot settings and
  *     audit devices, by item ID
@@ -37,10 +36,7 @@ public record ClusterState(
         mounts, namespaces, items, specialItems, newSecrets, identities, quotaPaths);
   }
 
-  /**
-   * Returns the mount with this UUID, or empty if there is none or the server has begun to disable
-   * it.
-   */
+  /** Returns empty for a tainted mount too, which the server has begun to disable. */
   public Optional<MountState> mount(String uuid) {
     return Optional.ofNullable(mounts.get(uuid))
         .filter(found -> !found.mount().entry().isTainted());

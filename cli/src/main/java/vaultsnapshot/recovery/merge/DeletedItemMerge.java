@@ -62,10 +62,7 @@ final class DeletedItemMerge {
     return wholeItemWrite(item, mount, Optional.of(now), old);
   }
 
-  /**
-   * Keeps a successor's settings too: the old ones could grant more to those who hold its
-   * credentials.
-   */
+  /** Keeps its settings too: the old ones could grant more to those who hold its credentials. */
   private MergeResult keepSuccessor(ItemRef item, StoredItem old, StoredItem now) {
     List<String> differingSettings =
         new ArrayList<>(old.fieldRules().differingFields(old.fields(), now.fields()));

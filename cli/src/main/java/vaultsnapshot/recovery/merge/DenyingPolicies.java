@@ -14,14 +14,8 @@ import vaultsnapshot.recovery.snapshot.names.PolicyName;
 import vaultsnapshot.recovery.snapshot.products.PolicyText;
 
 /** Finds the ACL policies that have a {@code deny} rule. Losing one can open access. */
-public final class DenyingPolicies {
+public record DenyingPolicies(Set<FullPath> paths) {
   static final DenyingPolicies NONE = new DenyingPolicies(Set.of());
-
-  private final Set<FullPath> paths;
-
-  private DenyingPolicies(Set<FullPath> paths) {
-    this.paths = paths;
-  }
 
   /** Judges the policies as they will be after these writes, so that a repeated merge agrees. */
   static DenyingPolicies afterWrites(MergeResult mergeResult, ClusterState now) {

@@ -35,9 +35,6 @@ final class EditedItemMerge {
             : DenyingPolicies.NONE;
   }
 
-  /**
-   * Returns whether the incident changed the item's settings, or removed any of its credentials.
-   */
   boolean hasChangeToRevert(StoredItem old, StoredItem after) {
     return !isSameExceptCredentials(old, after)
         || !credentialRules.credentialsLostIn(old, after).isEmpty();
@@ -49,29 +46,18 @@ final class EditedItemMerge {
         : revertEdit(item, mount, withoutSecretIdsLostLater(old, after), after);
   }
 
-  /**
-   * Returns the item from before the incident without the AppRole secret IDs that disappeared after
-   * the incident. They aren't recovered, because they were revoked on purpose or used up.
-   */
+  /** Secret IDs that disappeared after the incident were revoked on purpose or used up. */
   private StoredItem withoutSecretIdsLostLater(StoredItem old, StoredItem after) {
     Set<String> lostCredentials = new HashSet<>(after.secretIdKeys(_ -> true));
     states.now.item(old.id()).ifPresent(now -> lostCredentials.removeAll(now.records().keySet()));
     return old.withoutSecretIds(lostCredentials);
   }
 
-  /**
-   * Merges a transit key that the incident has edited. Trimmed versions aren't added back, because
-   * nothing proves that they belong to the current key.
-   */
+  /** Trimmed versions aren't recovered: nothing proves that they belong to the current key. */
   private MergeResult revertEditOfTransitKey(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after) {
-    long oldestStoredVersion =
-        states
-            .now
-            .item(old.id())
-            .filter(old::isSameItemAs)
-            .map(TransitVersions::oldestStoredVersion)
-            .orElse(1L);
+    Optional<StoredItem> now = states.now.item(old.id()).filter(old::isSameItemAs);
+    long oldestStoredVersion = now.map(TransitVersions::oldestStoredVersion).orElse(1L);
     boolean isWholeKeyWanted =
         selection.wantsOldCredentials(item)
             && !credentialRules.credentialsLostIn(old, after).isEmpty();
@@ -79,12 +65,8 @@ final class EditedItemMerge {
       return revertEdit(item, mount, old, after);
     }
     if (TransitVersions.hasLostAny(old, after, oldestStoredVersion)) {
-      return withoutKeptCredentialsNotes(
-              revertEdit(
-                  item,
-                  mount,
-                  TransitVersions.withMinVersionsAtLeast(oldestStoredVersion, old),
-                  after))
+      StoredItem trimmed = TransitVersions.withMinVersionsAtLeast(oldestStoredVersion, old);
+      return withoutKeptCredentialsNotes(revertEdit(item, mount, trimmed, after))
           .withUnrevertedIfAny(
               item, MergeSkipReason.TRIMMED, List.of(Long.toString(oldestStoredVersion)));
     }
@@ -126,10 +108,6 @@ final class EditedItemMerge {
     return mergeFieldsAndCredentials(item, mount, old, after, now.get());
   }
 
-  /**
-   * Merges an edited item's fields, refuses a result that would reopen access, and writes it with
-   * the old or the current credentials.
-   */
   private MergeResult mergeFieldsAndCredentials(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after, StoredItem now) {
     boolean revertsCredentials = credentialRules.revertsCredentialsWithEdit(item, old, after, now);
@@ -202,10 +180,7 @@ final class EditedItemMerge {
             .anyMatch(policy -> denyingPoliciesNow.contains(mount, new PolicyName(policy)));
   }
 
-  /**
-   * Returns the old item with the merged fields if its storage record is JSON. Other formats can't
-   * be merged by field, so the old item is returned unchanged.
-   */
+  /** Only a JSON record can be merged by field. Any other is reverted as a whole. */
   private static StoredItem withFields(StoredItem old, JsonObject fields) {
     return old.parsedKey().type().form().isJson() ? old.withFields(fields) : old;
   }

@@ -85,8 +85,7 @@ public final class FieldMerge {
    * The result of merging an item's fields.
    *
    * @param fields all fields of the item after the merge
-   * @param needsWrite whether the item must be written, because the merged fields differ from the
-   *     current ones
+   * @param needsWrite whether the merged fields differ from the current ones
    * @param conflicts the fields that the incident changed, but that aren't reverted because of a
    *     later edit
    * @param laterEditsInSameUnit the other fields that were edited later, and are merged as one unit
@@ -103,10 +102,7 @@ public final class FieldMerge {
       List<String> laterEditsInSameUnit,
       List<String> fieldsBoundToPassword,
       List<String> settingsBlockingPolicies) {
-    /**
-     * Returns this result marked as needing a write even if no field changes, for example because
-     * the item's secret IDs must be recovered.
-     */
+    /** Requests a write even if no field changes, for example to recover secret IDs. */
     Result withForcedWrite() {
       return new Result(
           fields,
@@ -151,7 +147,6 @@ public final class FieldMerge {
     return new FieldMerge(rules, before, after, now).run(revertsCredentials).result(before, now);
   }
 
-  /** Merges three states of the settings of an entity or group. */
   static Result mergeIdentity(
       FieldRules rules, JsonObject before, JsonObject after, JsonObject now) {
     FieldMerge fieldMerge = new FieldMerge(rules, before, after, now);
@@ -159,11 +154,7 @@ public final class FieldMerge {
     return fieldMerge.run(false).result(before, now);
   }
 
-  /**
-   * Merges three states of the fields of a user, a role or an auth method's configuration. Unlike
-   * {@link #merge}, it reverts the item's policies only if it can also revert the settings that say
-   * who may log in.
-   */
+  /** Merges a user, role or auth method. Its policies are reverted only with its other settings. */
   static Result mergeAuthItem(
       FieldRules rules,
       JsonObject before,
@@ -181,10 +172,7 @@ public final class FieldMerge {
     return this;
   }
 
-  /**
-   * Merges the credentials and the fields that are tied to them, such as a username or URL. Returns
-   * the names of the fields that this has settled.
-   */
+  /** Merges credentials and the fields tied to them, and returns the fields that this settles. */
   private Set<String> mergeCredentials(boolean revertsCredentials) {
     Set<String> settledFields = new HashSet<>(rules.credentialFields());
     Set<String> fieldsToRevert =
@@ -245,9 +233,7 @@ public final class FieldMerge {
     }
   }
 
-  /**
-   * Merges a list element by element. An element is either present or absent, so it can't conflict.
-   */
+  /** An element is either present or absent, so it can't conflict. */
   private void mergeElements(String field) {
     List<String> beforeIncident = Json.texts(before, field);
     List<String> afterIncident = Json.texts(after, field);
@@ -272,8 +258,7 @@ public final class FieldMerge {
       return;
     }
     if (elements.equals(Set.copyOf(beforeIncident))) {
-      // Copy the old list with its original order, because Terraform would report a different order
-      // as drift.
+      // Keep the original order, because Terraform would report another order as drift.
       FieldRules.copyFields(List.of(field), before, merged);
     } else {
       JsonArray list = new JsonArray();
@@ -314,10 +299,7 @@ public final class FieldMerge {
     });
   }
 
-  /**
-   * Returns a copy without the deprecated field names, such as {@code policies}. A deprecated
-   * field's value moves to the current name, unless that is already set.
-   */
+  /** Moves each deprecated field's value to its current name, unless that is already set. */
   private static JsonObject withCurrentNames(JsonObject storedFields) {
     JsonObject fields = storedFields.deepCopy();
 

@@ -26,26 +26,16 @@ final class IdentityDraft {
   final IdentityStore now;
   final IdentityMergeOptions options;
 
-  /**
-   * Maps the ID of each deleted entity or group to the ID of an exact copy that was created since,
-   * and that the merge accepts in its place.
-   */
+  /** The exact copies that were created since, and that the merge accepts for deleted originals. */
   private final Map<String, String> recreatedIdByOriginalId;
 
   private final Set<String> recreationIds;
   private final Set<String> idsWithFailures = new HashSet<>();
   private final MountState mount;
 
-  /**
-   * The entities and groups that the merge has changed, by ID. An empty value means that the merge
-   * removes the entity or group.
-   */
+  /** The merge's changes, by ID. An empty value means that it removes the entity or group. */
   private final Map<String, Optional<Identity>> changedIdentities = new LinkedHashMap<>();
 
-  /**
-   * Maps the ID of each entity or group that the merge removes to the ID of the original that
-   * replaces it.
-   */
   private final Map<String, String> originalIdByRemovedId = new HashMap<>();
 
   /** The members and parents that each group regains under new IDs, by the group's ID. */
@@ -68,20 +58,13 @@ final class IdentityDraft {
     this.options = options;
     this.recreatedIdByOriginalId = recreatedIdByOriginalId;
     this.recreationIds = Set.copyOf(recreatedIdByOriginalId.values());
-    this.before =
-        withRecreatedIds(
-            states.before.identitiesIn(mount.storagePrefix()), recreatedIdByOriginalId);
-    this.after =
-        withRecreatedIds(states.after.identitiesIn(mount.storagePrefix()), recreatedIdByOriginalId);
+    this.before = withRecreatedIds(states.before.identitiesIn(mount.storagePrefix()));
+    this.after = withRecreatedIds(states.after.identitiesIn(mount.storagePrefix()));
     this.now = states.now.identitiesIn(mount.storagePrefix());
   }
 
-  /**
-   * Replaces the IDs of a store's identities with those of their recreations. The ID of an identity
-   * that the store lacks isn't replaced: a group that still lists it has no link to the recreation.
-   */
-  private static IdentityStore withRecreatedIds(
-      IdentityStore store, Map<String, String> recreatedIdByOriginalId) {
+  /** Keeps an ID that the store lacks: a group that still lists it has no link to the new one. */
+  private IdentityStore withRecreatedIds(IdentityStore store) {
     UnaryOperator<String> ids =
         id -> store.get(id).isPresent() ? recreatedIdByOriginalId.getOrDefault(id, id) : id;
     return recreatedIdByOriginalId.isEmpty() ? store : store.map(each -> each.withMappedIds(ids));
@@ -91,10 +74,7 @@ final class IdentityDraft {
     return recreationIds.contains(id);
   }
 
-  /**
-   * Looks up the name that an entity or group had before the incident, and returns the different
-   * entity or group, if any, that has this name after the merge.
-   */
+  /** Returns the other entity or group that has this one's old name after the merge. */
   Optional<Identity> namesakeOf(String id) {
     Identity old = before.get(id).orElseThrow();
     return now.findWithSameName(old)
@@ -144,9 +124,6 @@ final class IdentityDraft {
             .withParentIds(group.parentIds().stream().filter(id -> !ids.contains(id)).toList());
   }
 
-  /**
-   * Removes an entity or group, so that the one with the ID {@code originalId} can take its place.
-   */
   void removeInFavorOf(String id, String originalId) {
     changedIdentities.put(id, Optional.empty());
     originalIdByRemovedId.put(id, originalId);
@@ -181,10 +158,7 @@ final class IdentityDraft {
     return mount.path().resolve(name);
   }
 
-  /**
-   * Returns the path that an entity or group has in the running cluster, or its earlier path if it
-   * no longer exists.
-   */
+  /** Falls back to the earlier path of an entity or group that no longer exists. */
   String currentPathOf(String id) {
     return now.get(id)
         .map(current -> pathOf(current.path()))

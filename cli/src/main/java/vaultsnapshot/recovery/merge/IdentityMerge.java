@@ -8,11 +8,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
 /**
  * Merges the entities and groups of a namespace. They are matched by ID, so a different entity or
@@ -25,10 +27,7 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
 public final class IdentityMerge {
   private static final FieldRules FIELD_RULES = FieldRules.forApiFormat().showValues("policies");
 
-  /**
-   * The fields of an entity that are merged as one unit. If its name can't be reverted, its
-   * disabled flag isn't reverted either.
-   */
+  /** If an entity's name can't be reverted, its disabled flag isn't reverted either. */
   private static final List<String> NAME_AND_DISABLED_FIELDS = List.of("name", "disabled");
 
   private final IdentityDraft draft;
@@ -64,14 +63,18 @@ public final class IdentityMerge {
     Map<String, String> recreatedIds =
         findAcceptedRecreations(states, draftWithOriginalIds, draftWithOriginalIds.now, selection);
     while (true) {
-      MergedIdentities merged =
-          mergeOnce(
-              states,
-              new IdentityDraft(states, mount, options, Map.copyOf(recreatedIds)),
-              mount,
-              selection,
-              recoveredMountUuids,
-              denyingPolicies);
+      IdentityDraft draft = new IdentityDraft(states, mount, options, Map.copyOf(recreatedIds));
+      Predicate<PolicyName> hasDenyRule = policy -> denyingPolicies.contains(mount.mount(), policy);
+      // Memberships and aliases come second, because they depend on which identities will exist.
+      if (states.now.hasNamespaceOf(mount)) {
+        new IdentityMerge(draft, selection, states.mode).run();
+        new MembershipMerge(draft, selection, states.mode, hasDenyRule).run();
+        new AliasMerge(draft, selection, states, recoveredMountUuids).run();
+      } else {
+        reportDeletedNamespace(draft, selection);
+      }
+      MergedIdentities merged = draft.result();
+
       // The merge's own changes can turn an entity or group into an exact copy of a deleted one
       // with the same name. Merge again in that case, or the copy would get the original's
       // memberships only in the next run.
@@ -85,29 +88,12 @@ public final class IdentityMerge {
     }
   }
 
-  private static MergedIdentities mergeOnce(
-      ThreeStates states,
-      IdentityDraft draft,
-      MountState mount,
-      UndoSelection selection,
-      Set<String> recoveredMountUuids,
-      DenyingPolicies denyingPolicies) {
-    if (states.now.hasNamespaceOf(mount)) {
-      new IdentityMerge(draft, selection, states.mode).run();
-      new MembershipMerge(
-              draft,
-              selection,
-              states.mode,
-              policy -> denyingPolicies.contains(mount.mount(), policy))
-          .run();
-      new AliasMerge(draft, selection, states, recoveredMountUuids).run();
-    } else {
-      draft.before.all().stream()
-          .map(Identity::id)
-          .filter(id -> selection.selects(draft.refOf(id)))
-          .forEach(id -> draft.reportUnreverted(id, MergeSkipReason.NAMESPACE_DELETED, List.of()));
+  private static void reportDeletedNamespace(IdentityDraft draft, UndoSelection selection) {
+    for (Identity old : draft.before.all()) {
+      if (selection.selects(draft.refOf(old.id()))) {
+        draft.reportUnreverted(old.id(), MergeSkipReason.NAMESPACE_DELETED, List.of());
+      }
     }
-    return draft.result();
   }
 
   /**
@@ -190,11 +176,7 @@ public final class IdentityMerge {
     }
   }
 
-  /**
-   * Returns a group's memberships with its member entities and parent groups, leaving out the
-   * members and parents that no longer existed after the incident. Deleting one of them thus
-   * doesn't count as editing the group.
-   */
+  /** Leaves out what the incident deleted, because deleting a member or parent isn't an edit. */
   private Set<Membership> membershipsAfterIncident(Identity group) {
     return Membership.storedIn(group)
         .filter(membership -> draft.after.get(membership.referencedId()).isPresent())
@@ -255,15 +237,11 @@ public final class IdentityMerge {
     return draft.before.get(identity.id()).isEmpty();
   }
 
-  /**
-   * Returns whether an identity's settings, aliases, MFA secrets or memberships have changed since
-   * the incident.
-   */
+  /** Compares the settings, aliases, MFA secrets and memberships after the incident and now. */
   static boolean isEditedLater(IdentityDraft draft, String id) {
     Identity after = draft.after.get(id).orElseThrow();
     Identity now = draft.now.get(id).orElseThrow();
-    // Ignore the members and groups that have been deleted since, because deleting them isn't an
-    // edit of this entity or group.
+    // Deleting a member or parent isn't an edit of this entity or group.
     Set<String> survivingLinkedIds = new HashSet<>(linkedIds(draft.after, after));
     survivingLinkedIds.removeIf(other -> draft.now.get(other).isEmpty());
     // Going back to the state after the incident would lose an MFA secret that was generated since.
@@ -306,11 +284,8 @@ public final class IdentityMerge {
   }
 
   private boolean hasItsCurrentName(Identity identity) {
-    return draft
-        .now
-        .get(identity.id())
-        .map(Identity::nameKey)
-        .equals(Optional.of(identity.nameKey()));
+    Optional<String> currentName = draft.now.get(identity.id()).map(Identity::nameKey);
+    return currentName.equals(Optional.of(identity.nameKey()));
   }
 
   private void keepCurrentName(Identity merged, Identity nameHolder) {

@@ -11,7 +11,6 @@ import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
  * @param ids the item's IDs. An item that was deleted and created again can have two
  * @param paths the item's Vault paths in both snapshots, including the namespace. For a mount's
  *     tuning settings, also the mount's path
- * @param policyTexts the old and new policy text, if the item is a policy
  */
 public record ChangedItem(
     Change change,
@@ -19,29 +18,19 @@ public record ChangedItem(
     Set<String> ids,
     Set<String> paths,
     Optional<PolicyTexts> policyTexts) {
-  /**
-   * A policy's text in the first and in the second snapshot. The text is empty where the policy
-   * doesn't exist.
-   */
+  /** A policy's text in the two snapshots. It is empty where the policy doesn't exist. */
   public record PolicyTexts(String before, String after) {}
 
-  public ChangedItem(
-      Change change, ParsedStorageKey parsedKey, Set<String> ids, Set<String> paths) {
-    this(change, parsedKey, ids, paths, Optional.empty());
-  }
-
-  /**
-   * Returns a changed item that is identified only by the storage key and path of a single record.
-   */
   static ChangedItem of(Change change, ParsedStorageKey parsedKey) {
     return new ChangedItem(
-        change, parsedKey, Set.of(parsedKey.storageKey()), Set.of(parsedKey.path()));
+        change,
+        parsedKey,
+        Set.of(parsedKey.storageKey()),
+        Set.of(parsedKey.path()),
+        Optional.empty());
   }
 
-  /**
-   * Returns only the item's path. The record's storage key is left out, because it can contain the
-   * hash of a secret.
-   */
+  /** Leaves out the storage key, because it can contain the hash of a secret. */
   @Override
   public String toString() {
     return change.path();

@@ -22,12 +22,7 @@ public record DiffScope(String namespace, List<String> paths) {
     this(namespace, List.of(path));
   }
 
-  /**
-   * Returns whether the scope contains the item at a Vault path, or everything under it if the path
-   * is a prefix.
-   *
-   * @param fullPath the path, including its namespace
-   */
+  /** Returns whether the whole item or prefix is in the scope. The path includes its namespace. */
   boolean contains(String fullPath) {
     if (paths.isEmpty()) {
       return fullPath.startsWith(namespace);
@@ -57,10 +52,7 @@ public record DiffScope(String namespace, List<String> paths) {
         || fullPath.startsWith(scopePath.endsWith("/") ? scopePath : scopePath + "/");
   }
 
-  /**
-   * Returns whether the scope contains anything at or below a Vault path, which includes its
-   * namespace.
-   */
+  /** Returns whether anything at or below a path is in scope. The path includes its namespace. */
   boolean overlaps(String prefix) {
     boolean isParentOfScope =
         namespace.startsWith(prefix)
@@ -68,7 +60,6 @@ public record DiffScope(String namespace, List<String> paths) {
     return contains(prefix) || (prefix.endsWith("/") && isParentOfScope);
   }
 
-  /** Returns the path relative to the scope's namespace. */
   String relativize(String fullPath) {
     return fullPath.startsWith(namespace) && !fullPath.equals(namespace)
         ? fullPath.substring(namespace.length())

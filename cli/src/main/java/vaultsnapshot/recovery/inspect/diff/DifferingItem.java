@@ -27,9 +27,7 @@ final class DifferingItem {
     this.firstSeenPart = firstSeenPart;
   }
 
-  /**
-   * Returns the part that gives the item its path and type: the oldest main part, if it has one.
-   */
+  /** Returns the part that gives the item its path and type: the first main part, if it has one. */
   ItemPart identifyingPart() {
     return partBefore.or(() -> partAfter).orElse(firstSeenPart);
   }
@@ -38,10 +36,7 @@ final class DifferingItem {
     return Stream.concat(partBefore.stream(), partAfter.stream());
   }
 
-  /**
-   * Returns the item's main parts in the two snapshots, as {@link #presentMainParts} does, or the
-   * part from another of its records if there are none. The same part can appear twice.
-   */
+  /** Returns the main parts, or else a part of another record. The same part can appear twice. */
   Stream<ItemPart> mainPartsOrFallback() {
     return Stream.concat(Stream.of(identifyingPart()), partAfter.stream());
   }
@@ -69,10 +64,7 @@ final class DifferingItem {
         && KvUpgrades.isUpgrade(partBefore.get(), partAfter.get());
   }
 
-  /**
-   * Returns when the item was last written according to the second snapshot. Returns empty if that
-   * is unknown, or no later than in the first snapshot.
-   */
+  /** Returns the second snapshot's time of the last write, if it is later than the first's. */
   Optional<Instant> changedAt() {
     Optional<Instant> earlierChangeTime = partBefore.flatMap(ItemPart::changedAt);
     return partAfter

@@ -25,10 +25,7 @@ final class ExpiredSecrets {
   private final DiffScope scope;
   private final List<String> metadataPrefixes = new ArrayList<>();
 
-  /**
-   * The KV metadata in the first snapshot of the secrets that were due to expire before the second,
-   * by storage key.
-   */
+  /** The first snapshot's metadata of the secrets that were due to expire, by storage key. */
   private final Map<String, byte[]> expiringMetadata = new ConcurrentHashMap<>();
 
   ExpiredSecrets(SnapshotCursor before, SnapshotCursor after, DiffScope scope) throws IOException {
@@ -93,11 +90,7 @@ final class ExpiredSecrets {
     }
     Change change =
         Change.of(Change.Kind.DELETED, scope.relativize(path), Change.Subject.EXPIRED_SECRET);
-    return Optional.of(
-        new ChangedItem(
-            change,
-            parsedKey,
-            Set.of(parsedKey.mountStoragePrefix() + secret.name()),
-            Set.of(path)));
+    Set<String> ids = Set.of(parsedKey.mountStoragePrefix() + secret.name());
+    return Optional.of(new ChangedItem(change, parsedKey, ids, Set.of(path), Optional.empty()));
   }
 }

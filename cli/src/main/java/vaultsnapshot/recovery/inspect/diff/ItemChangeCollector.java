@@ -29,12 +29,10 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 final class ItemChangeCollector {
   static final String UNCHANGED_REWRITES = "rewrites";
 
-  /** The names of the fields whose values are lists of entity or group IDs. */
+  /** The fields that list entity or group IDs. */
   private static final Set<String> ID_LIST_FIELDS = Set.of("members", "parent_groups");
 
-  /**
-   * The number of entries in each mount that only one snapshot has, by the mount's storage prefix.
-   */
+  /** The number of items in each added or deleted mount, by the mount's storage prefix. */
   private final Map<String, Long> entryCountsByMount = new HashMap<>();
 
   private final SnapshotCursor before;
@@ -42,26 +40,23 @@ final class ItemChangeCollector {
   private final Consumer<String> countRoutineChange;
   private final Map<String, DifferingItem> items = new LinkedHashMap<>();
   private final Map<String, Version> versions = new HashMap<>();
-
   private final SecretIdCounts secretIdCounts;
-
-  /** The names of entities and groups by their IDs. */
   private final Map<String, String> identityNames = new HashMap<>();
 
   private record Version(ParsedStorageKey parsedKey, Kind kind) {}
 
   ItemChangeCollector(
-      SnapshotCursor before, SnapshotCursor after, Consumer<String> countRoutineChange) {
+      SnapshotCursor before,
+      SnapshotCursor after,
+      SecretIdCounts secretIdCounts,
+      Consumer<String> countRoutineChange) {
     this.before = before;
     this.after = after;
     this.countRoutineChange = countRoutineChange;
-    this.secretIdCounts = new SecretIdCounts(before, after);
+    this.secretIdCounts = secretIdCounts;
   }
 
-  /**
-   * Compares the item parts that one storage record holds in the first and the second snapshot, and
-   * keeps those that differ.
-   */
+  /** Compares one storage record's item parts in the two snapshots, and keeps those that differ. */
   void add(List<ItemPart> old, List<ItemPart> newParts) {
     Map<String, ItemPart> unmatchedParts = new LinkedHashMap<>();
     newParts.forEach(part -> unmatchedParts.put(part.id(), part));
@@ -116,15 +111,6 @@ final class ItemChangeCollector {
   }
 
   /**
-   * Counts a secret ID that only one snapshot has. See {@link
-   * SecretIdCounts#countAndCheckDestroyed}.
-   */
-  boolean countSecretIdAndCheckDestroyed(ParsedStorageKey parsedKey, SnapshotCursor side)
-      throws IOException {
-    return secretIdCounts.countAndCheckDestroyed(parsedKey, side);
-  }
-
-  /**
    * Passes the changes within the scope to the receiver, and returns the number outside it. Call
    * this once, after all records were added.
    */
@@ -171,13 +157,8 @@ final class ItemChangeCollector {
       if (isInScope(scope, item, change.get())
           || isSelectedThroughMovedMount(scope, item, changedPaths)) {
         Set<String> ids = item.mainPartsOrFallback().map(ItemPart::id).collect(Collectors.toSet());
-        receiver.accept(
-            new ChangedItem(
-                change.get(),
-                item.identifyingPart().parsedKey(),
-                ids,
-                item.paths(),
-                item.policyTexts()));
+        ParsedStorageKey key = item.identifyingPart().parsedKey();
+        receiver.accept(new ChangedItem(change.get(), key, ids, item.paths(), item.policyTexts()));
       } else {
         outOfScopeCount++;
       }
@@ -220,10 +201,7 @@ final class ItemChangeCollector {
     }
   }
 
-  /**
-   * Finds the paths at which one mount was disabled and another enabled. These stay two separate
-   * changes, because each mount has its own entries to count.
-   */
+  /** A mount and its replacement at the same path stay two changes, each with its own count. */
   private Set<String> findReusedMountPaths() {
     Set<String> reusedMountPaths = new HashSet<>();
     Set<String> paths = new HashSet<>();
@@ -237,10 +215,7 @@ final class ItemChangeCollector {
     return reusedMountPaths;
   }
 
-  /**
-   * Reads the salts of the KV v2 engines that have changed secrets, by storage key. An engine's
-   * salt is needed to compute the storage keys of its secrets' versions.
-   */
+  /** Reads the KV v2 salts, by storage key. They determine the storage keys of secret versions. */
   private Map<String, String> readSalts() throws IOException {
     Map<String, String> salts = new HashMap<>();
     addMissingSalts(salts, before, mainParts(item -> item.partBefore));
@@ -263,22 +238,18 @@ final class ItemChangeCollector {
 
   /** Hashes the v2 value of each secret whose KV engine was upgraded between the snapshots. */
   private Map<String, String> hashUpgradedKvValues(Map<String, String> salts) throws IOException {
-    List<DifferingItem> upgradedSecrets =
-        items.values().stream().filter(DifferingItem::wasUpgradedToKvV2).toList();
-    List<ItemPart> old =
-        upgradedSecrets.stream()
-            .flatMap(item -> item.partBefore.stream())
-            .filter(KvUpgrades::isVersioned)
-            .toList();
-    List<ItemPart> newParts =
-        upgradedSecrets.stream()
-            .flatMap(item -> item.partAfter.stream())
-            .filter(KvUpgrades::isVersioned)
-            .toList();
-    Map<String, String> upgradedValueHashes =
-        new HashMap<>(KvUpgrades.hashValues(before.snapshot, old, salts));
-    upgradedValueHashes.putAll(KvUpgrades.hashValues(after.snapshot, newParts, salts));
-    return upgradedValueHashes;
+    Map<String, String> hashes = new HashMap<>();
+    hashes.putAll(KvUpgrades.hashValues(before.snapshot, upgraded(item -> item.partBefore), salts));
+    hashes.putAll(KvUpgrades.hashValues(after.snapshot, upgraded(item -> item.partAfter), salts));
+    return hashes;
+  }
+
+  private List<ItemPart> upgraded(Function<DifferingItem, Optional<ItemPart>> partInSide) {
+    return items.values().stream()
+        .filter(DifferingItem::wasUpgradedToKvV2)
+        .flatMap(item -> partInSide.apply(item).stream())
+        .filter(KvUpgrades::isVersioned)
+        .toList();
   }
 
   /**
@@ -319,10 +290,7 @@ final class ItemChangeCollector {
         prefix -> countRoutineChange.accept(SnapshotComparer.SECRET_IDS_CATEGORY));
   }
 
-  /**
-   * Returns the storage records of KV v2 version data that differ, but belong to no secret whose
-   * metadata has changed.
-   */
+  /** Returns the differing KV v2 version records whose secrets' metadata hasn't changed. */
   private List<Version> strayVersions(Map<String, String> salts) {
     Set<String> keysOfChangedSecrets = new HashSet<>();
     for (DifferingItem item : items.values()) {

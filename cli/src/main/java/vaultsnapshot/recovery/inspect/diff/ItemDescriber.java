@@ -17,11 +17,9 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 /**
  * Describes the change of one item, or counts it as routine work.
  *
- * @param identityNames the names of entities and groups, by ID
  * @param upgradedValueHashes for each KV secret whose engine was upgraded to v2 between the
  *     snapshots, the hash of its v2 value, by item ID
- * @param entryCountsByMount the number of entries in each mount that only one snapshot has, by
- *     storage prefix
+ * @param entryCountsByMount the number of entries in each added or deleted mount, by storage prefix
  * @param reusedMountPaths the paths at which a mount was disabled, and another one enabled
  */
 record ItemDescriber(

@@ -18,10 +18,6 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.KvVersionField;
 final class KvUpgrades {
   private KvUpgrades() {}
 
-  /**
-   * Returns whether one of an item's two states is a KV v2 secret and the other isn't, which means
-   * that its engine was upgraded.
-   */
   static boolean isUpgrade(ItemPart one, ItemPart other) {
     return isVersioned(one) != isVersioned(other);
   }
@@ -47,12 +43,11 @@ final class KvUpgrades {
     Map<String, String> hashes = new HashMap<>();
     snapshot.scan(
         itemIdsByVersionKey.keySet(),
-        (key, content) ->
-            hashes.put(
-                itemIdsByVersionKey.get(key),
-                Sha256.hex(
-                    ProtobufMessage.read(
-                        key, content.read(), version -> version.bytes(KvVersionField.DATA)))));
+        (key, content) -> {
+          byte[] value =
+              ProtobufMessage.read(key, content.read(), data -> data.bytes(KvVersionField.DATA));
+          hashes.put(itemIdsByVersionKey.get(key), Sha256.hex(value));
+        });
     return hashes;
   }
 }

@@ -74,7 +74,7 @@ final class SecretIdCounts {
   }
 
   /**
-   * Returns how many secret IDs were added or deleted with a role, or destroyed in one that stays.
+   * Counts the secret IDs that were added or deleted with a role, or destroyed in one that stays.
    */
   Optional<Long> countFor(DifferingItem role) {
     Map<String, Long> counts = role.kind() == Kind.CHANGED ? destroyedCounts : addedOrDeletedCounts;

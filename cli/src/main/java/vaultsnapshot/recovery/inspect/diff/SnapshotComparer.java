@@ -33,6 +33,7 @@ final class SnapshotComparer {
   private final SnapshotCursor after;
   private final DiffScope scope;
   private final Map<String, Long> routineChangeCounts = new TreeMap<>();
+  private final SecretIdCounts secretIdCounts;
   private final ItemChangeCollector itemCollector;
   private final Map<String, Long> lockedNamespaceCounts = new HashMap<>();
   private final List<String> coreRecordNames = new ArrayList<>();
@@ -45,7 +46,9 @@ final class SnapshotComparer {
     this.before = before;
     this.after = after;
     this.scope = scope;
-    this.itemCollector = new ItemChangeCollector(before, after, this::countRoutineChange);
+    this.secretIdCounts = new SecretIdCounts(before, after);
+    this.itemCollector =
+        new ItemChangeCollector(before, after, secretIdCounts, this::countRoutineChange);
   }
 
   void run() throws IOException {
@@ -135,7 +138,7 @@ final class SnapshotComparer {
       case CORE -> coreRecordNames.add(parsedKey.namespace() + parsedKey.relativeKey());
       case SECRET_ID_ACCESSOR -> countRoutineChange(SECRET_IDS_CATEGORY);
       case SECRET_ID -> {
-        if (inBoth || !itemCollector.countSecretIdAndCheckDestroyed(parsedKey, side)) {
+        if (inBoth || !secretIdCounts.countAndCheckDestroyed(parsedKey, side)) {
           countRoutineChange(SECRET_IDS_CATEGORY);
         }
       }
@@ -160,10 +163,7 @@ final class SnapshotComparer {
     }
   }
 
-  /**
-   * Returns the term (version number) of the newest barrier encryption key. It is in the first four
-   * bytes of the cluster's encrypted copy of its root key.
-   */
+  /** The newest barrier key's term (version) is in the first 4 bytes of the encrypted root key. */
   private static int newestTerm(SnapshotCursor side) {
     Map<String, byte[]> coreEntries = side.snapshot.coreEntries();
     byte[] encryptedRootKey =
@@ -226,10 +226,7 @@ final class SnapshotComparer {
         unreadableItems.all().stream().filter(item -> scope.overlaps(item.path())).toList());
   }
 
-  /**
-   * Drops the changes of items with damaged storage records. Those records are hidden from the
-   * comparison, so their items would wrongly look added or deleted.
-   */
+  /** Damaged records are hidden from the comparison, so their items would look added or deleted. */
   private void removeUnreadable(List<ChangedItem> changes, UnreadableItems unreadableItems)
       throws IOException {
     KnownDamage damageBefore = KnownDamage.hiddenIn(before.snapshot);

@@ -41,10 +41,7 @@ final class SnapshotCursor implements Closeable {
     return hasRecord;
   }
 
-  /**
-   * Compares the storage keys of the two snapshots' current records, in the order in which
-   * snapshots store them. A snapshot with no records left sorts last.
-   */
+  /** Compares the current storage keys in snapshot order. A cursor at its end sorts last. */
   int compareKey(SnapshotCursor other) {
     return hasRecord && other.hasRecord
         ? Arrays.compareUnsigned(reader.key().getBytes(UTF_8), other.reader.key().getBytes(UTF_8))

@@ -6,15 +6,10 @@ import java.util.Optional;
  * A path prefix one or two levels deep in a KV engine, for which a size is reported. Deeper paths
  * are counted under it, to limit the number of rows.
  *
- * @param enginePath the engine's mount path
- * @param relativePrefix the prefix relative to the engine, with a trailing slash, such as {@code
- *     team/app/}
+ * @param relativePrefix the prefix inside the engine, such as {@code team/app/}
  */
 record KvPathPrefix(String enginePath, String relativePrefix) {
-  /**
-   * Returns the path prefix, at most two levels deep, under which a KV secret is counted. Returns
-   * empty for a secret at the top level of its engine.
-   */
+  /** Returns empty for a secret at the top level of its engine. */
   static Optional<KvPathPrefix> ofSecret(String enginePath, String secretName) {
     int firstSlash = secretName.indexOf('/');
     int endSlash = Math.max(firstSlash, secretName.indexOf('/', firstSlash + 1));

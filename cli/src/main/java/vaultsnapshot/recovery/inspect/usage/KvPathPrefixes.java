@@ -27,29 +27,16 @@ final class KvPathPrefixes {
   /** The KV engines, by storage prefix. */
   private final Map<String, Engine> engines = new HashMap<>();
 
-  /**
-   * The parent paths of the secrets in the KV v2 engine being read. Each secret version refers to
-   * its parent path by an index into this list.
-   */
+  /** The parent paths in the current KV v2 engine. {@link #versionPrefixes} holds their indexes. */
   private final List<KvPathPrefix> parentPrefixes = new ArrayList<>();
 
   private final KvVersionPrefixes versionPrefixes;
 
-  /**
-   * The storage prefix of the engine whose secrets are in {@link #parentPrefixes} and {@link
-   * #versionPrefixes}.
-   */
   private String currentEnginePrefix = "";
 
   private final MessageDigest sha256 = Sha256.newDigest();
 
-  /**
-   * A KV engine.
-   *
-   * @param metadataPrefix the storage prefix of the entries that contain secret names, which in KV
-   *     v2 are the metadata entries
-   * @param dataPrefix the storage prefix of the entries that contain the values of KV v2 versions
-   */
+  /** A KV engine, with the storage prefixes of its secrets' names and of its KV v2 versions. */
   private record Engine(
       Namespace namespace,
       KvMount mount,
@@ -58,21 +45,12 @@ final class KvPathPrefixes {
       String dataPrefix,
       String salt) {}
 
-  /**
-   * Creates a mapping that knows no engines yet.
-   *
-   * @param scratchFile an empty temporary file, which the caller closes
-   */
+  /** Takes an empty temporary file for {@link KvVersionPrefixes}. The caller closes it. */
   KvPathPrefixes(StagedFile scratchFile) {
     versionPrefixes = new KvVersionPrefixes(scratchFile);
   }
 
-  /**
-   * Registers a mount if it is a KV engine, so that its storage entries can be mapped.
-   *
-   * @param prefix the path of the mount's namespace with a trailing slash; empty for the root
-   *     namespace
-   */
+  /** Takes the namespace's path with a trailing slash, or an empty one for the root namespace. */
   void addIfKvEngine(Namespace namespace, Mount mount, String prefix) throws IOException {
     Optional<KvMount> kvMount = KvMount.of(mount, namespace);
     if (kvMount.isPresent() && !mount.isAuthMethod()) {
@@ -101,9 +79,6 @@ final class KvPathPrefixes {
   /**
    * Returns the parent path, at most two levels deep, of the KV secret that a storage entry belongs
    * to. Returns empty for other entries and top-level secrets.
-   *
-   * @param mountPrefix the storage prefix of the entry's mount
-   * @param key the entry's storage key
    */
   Optional<KvPathPrefix> visitEntry(String mountPrefix, String key, EntryReader entry)
       throws IOException {
@@ -129,10 +104,7 @@ final class KvPathPrefixes {
         : Optional.empty();
   }
 
-  /**
-   * Returns the parent path of a KV v2 secret, and remembers it for the data entries of the
-   * secret's versions, which are read later.
-   */
+  /** Returns a KV v2 secret's parent path, and remembers it for its versions, which come later. */
   private Optional<KvPathPrefix> addSecret(Engine engine, KvMetadata secret) throws IOException {
     Optional<KvPathPrefix> prefix = KvPathPrefix.ofSecret(engine.path(), secret.name());
     if (prefix.isPresent()) {
@@ -153,8 +125,6 @@ final class KvPathPrefixes {
   /**
    * Finds the parent path of a KV v2 version's secret by the first 64 bits of the hash in the
    * version's storage key. That key has a slash after the hash's first three hex digits.
-   *
-   * @param hashStart the index in the storage key at which the hash begins
    */
   private Optional<KvPathPrefix> prefixOfVersion(String key, int hashStart) throws IOException {
     long hash;

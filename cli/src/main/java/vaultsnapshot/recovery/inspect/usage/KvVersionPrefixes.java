@@ -34,11 +34,7 @@ final class KvVersionPrefixes {
 
   private record Version(long hash, int prefixNumber) {}
 
-  /**
-   * Creates an empty index.
-   *
-   * @param file an empty temporary file, which the caller closes
-   */
+  /** Takes an empty temporary file, which the caller closes. */
   KvVersionPrefixes(StagedFile file) {
     this.file = file;
   }
@@ -93,10 +89,7 @@ final class KvVersionPrefixes {
     }
   }
 
-  /**
-   * A sorted batch of secret versions in the temporary file, and the version that was last read
-   * from it.
-   */
+  /** A sorted batch in the temporary file, and the version that was last read from it. */
   private static final class Batch {
     private final DataInputStream in;
     private int unreadCount;

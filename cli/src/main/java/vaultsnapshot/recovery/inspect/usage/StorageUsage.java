@@ -22,10 +22,7 @@ public final class StorageUsage {
   private final Map<KvPathPrefix, Sum> kvPaths = new HashMap<>();
   private final Map<String, Sum> leases = new HashMap<>();
 
-  /**
-   * The storage prefix of the previous entry's mount, cached because a mount's entries are
-   * adjacent.
-   */
+  /** The previous entry's mount, which is cached because a mount's entries are adjacent. */
   private String currentMountPrefix = "";
 
   private Sum currentMountSum = new Sum();
@@ -58,10 +55,7 @@ public final class StorageUsage {
 
   private StorageUsage() {}
 
-  /**
-   * Measures a snapshot without decrypting it. Mounts then appear only by UUID, and KV engines
-   * aren't broken down by path.
-   */
+  /** Measures without decrypting, so mounts appear only by UUID, and KV paths not at all. */
   public static StorageUsage of(SealedSnapshot snapshot, StagedFile scratchFile)
       throws IOException {
     return new StorageUsage().addAllEntries(snapshot.archive(), new KvPathPrefixes(scratchFile));
@@ -104,10 +98,7 @@ public final class StorageUsage {
     return this;
   }
 
-  /**
-   * Adds a storage entry's size to its mount or other group. Avoids regular expressions, which
-   * would dominate the run time.
-   */
+  /** Adds an entry to its group without regular expressions, which would dominate the run time. */
   private void add(String key, long bytes) {
     if (!currentMountPrefix.isEmpty() && key.startsWith(currentMountPrefix)) {
       currentMountSum.add(bytes);
@@ -156,16 +147,13 @@ public final class StorageUsage {
   }
 
   /**
-   * Returns the size of each secrets engine and auth method, and of the leases, tokens, policies
-   * and cluster settings, the largest first.
+   * Returns the sizes of each mount, and of leases, tokens, policies and settings, largest first.
    */
   public List<Size> categories() {
     return sorted(categories);
   }
 
-  /**
-   * Returns the sizes of the paths in KV engines, each including its subpaths, the largest first.
-   */
+  /** Returns the sizes of the paths in KV engines, including their subpaths, largest first. */
   public List<Size> kvPaths() {
     Map<String, Sum> totals = new HashMap<>();
     kvPaths.forEach((prefix, directSum) -> {
