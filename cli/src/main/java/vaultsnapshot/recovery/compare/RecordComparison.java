@@ -122,13 +122,14 @@ public final class RecordComparison {
     // them doesn't outdate the plan.
     StoredItem current = liveItem.orElseThrow();
     FieldRules rules = current.fieldRules();
+    Set<String> keptFields = new HashSet<>(rules.ignoredFields());
+    if (revertsCredentials) {
+      keptFields.removeAll(rules.credentialFields());
+    } else {
+      keptFields.addAll(rules.credentialFields());
+    }
     Map<String, JsonElement> replacedFields = new TreeMap<>(current.fields().asMap());
-    replacedFields
-        .keySet()
-        .removeIf(field ->
-            rules.credentialFields().contains(field)
-                ? !revertsCredentials
-                : rules.ignoredFields().contains(field));
+    replacedFields.keySet().removeAll(keptFields);
     return write.difference().withLiveValuesHashed(current.id(), replacedFields);
   }
 
@@ -161,13 +162,15 @@ public final class RecordComparison {
           hasNameInKey ? key.substring(0, key.length() - oldName.length()) + name : key, content);
     }
 
+    // A rename has the state of an overwrite, because another key takes over the path.
     Difference renameDifference =
         Difference.of(
             State.WOULD_DESTROY_VALUE, List.of(SideEffect.RENAMES_KEY.noteAbout(newPath)));
-    // Add the remark that the key was created again only if it was. A key that was only rotated is
-    // renamed too, if its old versions are requested.
+    // Both cases get the mark, but only a key that really was recreated gets the printed remark. A
+    // key that was only rotated is renamed too, if its old versions are requested.
+    boolean wasRecreated = write.difference().hasRemark(SideEffect.RECREATED);
     Difference difference =
-        write.difference().hasRemark(SideEffect.RECREATED)
+        wasRecreated
             ? renameDifference.asRecreated()
             : renameDifference.withMark(Difference.Mark.RECREATED);
     return new RecordComparison(this, new Write(difference, records));
@@ -195,6 +198,7 @@ public final class RecordComparison {
     Set<String> idsBefore = idsOf(current, mount);
     Set<String> idsAfter =
         new HashSet<>(revertsCredentials ? idsOf(writtenPart, mount) : idsBefore);
+    // An item that is stored by ID keeps that ID if its record stays, as it does in a rename.
     boolean keepsCurrentItem =
         current.isPresent()
             && current.get().type().form().isStoredById()

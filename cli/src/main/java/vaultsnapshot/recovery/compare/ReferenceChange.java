@@ -27,7 +27,7 @@ public final class ReferenceChange {
   /** The {@link ItemPart#id} of each item in the running cluster that the write replaces. */
   final Set<String> replacedItemIds;
 
-  /** The IDs of the {@link ItemDependencies} that the item doesn't work without after the write. */
+  /** The IDs of the {@link ItemDependencies} that the written item needs in order to work. */
   final Set<String> dependencyIds;
 
   private ReferenceChange(
@@ -84,6 +84,7 @@ public final class ReferenceChange {
     return NONE.withDependencies(dependencyIds);
   }
 
+  /** Ignores {@link #replacedItemIds}, which only say whose references are dropped. */
   public boolean isEmpty() {
     return gainedReferences.isEmpty()
         && droppedReferences.isEmpty()

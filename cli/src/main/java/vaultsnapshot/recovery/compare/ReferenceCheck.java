@@ -146,6 +146,7 @@ public final class ReferenceCheck {
   private boolean dropsWorkingReference(ReferenceChange change)
       throws IOException, InterruptedException {
     for (String id : change.droppedReferences) {
+      // A reference that can't be checked counts as working.
       if (clusterIds.has(id, oldOwnerLookup.apply(id)).orElse(true)) {
         return true;
       }
@@ -165,12 +166,13 @@ public final class ReferenceCheck {
       }
     }
     if (!remainingReferrers.isEmpty()) {
+      // This replaces any refusal for the item's gained references.
       refusals.put(path, List.of(ItemProblem.ID_IN_USE.noteAbout(remainingReferrers)));
     }
   }
 
-  private boolean isDroppedBy(String item, String id) {
-    return changesByPathOrItemId.getOrDefault(item, List.of()).stream()
+  private boolean isDroppedBy(String pathOrItemId, String id) {
+    return changesByPathOrItemId.getOrDefault(pathOrItemId, List.of()).stream()
         .anyMatch(change -> change.droppedReferences.contains(id));
   }
 

@@ -45,7 +45,8 @@ public final class ReferenceIndex implements ItemIdLookup {
       mountsByPrefix.put(prefix, mount);
       if (mount.entry().isAuthMethod() && !mount.entry().isTainted()) {
         ownersById.put(
-            mount.accessor(), new IdOwner(IdOwner.Kind.LOGIN_METHOD, mount.pathText(), mount, ""));
+            mount.accessor(),
+            new IdOwner(IdOwner.Kind.LOGIN_METHOD, mount.pathText(), mount, /* apiPath= */ ""));
       }
       switch (mount.entry().typeWithoutNsPrefix()) {
         case "kv", "generic", "cubbyhole" -> {}
@@ -68,12 +69,12 @@ public final class ReferenceIndex implements ItemIdLookup {
         });
   }
 
+  /** Selects the formats that can refer to an ID, or have one (see {@link #idOf}). */
   private static boolean isConfiguration(RecordType.RecordFormat form) {
-    return form.isStoredById()
-        || form == RecordType.RecordFormat.JSON
-        || form == RecordType.RecordFormat.SETTINGS
-        || form == RecordType.RecordFormat.OIDC_KEY
-        || form == RecordType.RecordFormat.APP_ROLE;
+    return switch (form) {
+      case JSON, SETTINGS, OIDC_KEY, APP_ROLE -> true;
+      default -> form.isStoredById();
+    };
   }
 
   private void add(ItemPart item, NamespacedMount mount) {
@@ -85,10 +86,10 @@ public final class ReferenceIndex implements ItemIdLookup {
     if (item.isCreatedByServer()) {
       loginCreatedIds.add(item.id());
     }
-    idOf(item, mount).ifPresent(id -> ownersById.put(id, ownerOf(id, item, mount)));
+    idOf(item, mount).ifPresent(id -> ownersById.put(id, toOwner(id, item, mount)));
   }
 
-  /** Returns the ID by which other items can refer to an item. */
+  /** Returns the ID by which Vault refers to an item, which can differ from {@link ItemPart#id}. */
   public static Optional<String> idOf(ItemPart item, NamespacedMount mount) {
     String name = item.parsedKey().relativeKey();
     return switch (item.type().form()) {
@@ -100,7 +101,7 @@ public final class ReferenceIndex implements ItemIdLookup {
     };
   }
 
-  private static IdOwner ownerOf(String id, ItemPart item, NamespacedMount mount) {
+  private static IdOwner toOwner(String id, ItemPart item, NamespacedMount mount) {
     ParsedStorageKey parsedKey = item.parsedKey();
     return switch (item.type().form()) {
       case IDENTITIES -> {
@@ -126,6 +127,7 @@ public final class ReferenceIndex implements ItemIdLookup {
         .collect(Collectors.toSet());
   }
 
+  /** Always knows the answer, and needs no owner, because the index has all IDs. */
   @Override
   public Optional<Boolean> has(String id, Optional<IdOwner> owner) {
     return Optional.of(ownersById.containsKey(id));

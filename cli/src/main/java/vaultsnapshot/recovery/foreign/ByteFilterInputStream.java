@@ -3,7 +3,7 @@ package vaultsnapshot.recovery.foreign;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Filters the bytes of a stream with a predicate. */
+/** Filters the bytes of a stream with a predicate. Closing it leaves that stream open. */
 final class ByteFilterInputStream extends InputStream {
   private final InputStream in;
   private final ByteFilter filter;

@@ -3,7 +3,6 @@ package vaultsnapshot.recovery.foreign;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import vaultsnapshot.core.archive.OuterGzip;
 
 /**
@@ -11,20 +10,24 @@ import vaultsnapshot.core.archive.OuterGzip;
  * matching constant wins. In the patterns, each character is one byte.
  */
 enum FileFormat {
+  // gzip's magic number after optional text, and a CR before every LF.
   TERMINAL_MANGLED(
       "(?=" + FileFormat.TEXT_CHAR_REGEX + "*+\\x1f\\x8b\\x08)(?=.*\\r\\n)(?!.*(?<!\\r)\\n)",
       "terminal output with altered line endings, such as from 'ssh -t' or 'kubectl exec" + " -t'",
       Kind.PACKED),
+  // After its 512-byte tar header, Consul's state.bin starts with MessagePack for LastIndex.
   CONSUL(
       "meta\\.json\\x00.*state\\.bin\\x00.{502}\\x81\\xa9LastIndex",
       "a Consul snapshot",
       Kind.UNUSABLE,
       "If Consul was Vault's storage, restore it with 'consul snapshot restore'."),
+  // A tar archive that starts with meta.json, and has no SHA256SUMS before state.bin.
   SNAPSHOT(
       "meta\\.json\\x00(?>.*?(?=state\\.bin\\x00|SHA256SUMS|\\z))(?!SHA)",
       "a complete snapshot",
       Kind.SNAPSHOT),
   GZIP("\\x1f\\x8b", "a gzip file", Kind.PACKED),
+  // Bit 0 of the flags at offset 6 marks an encrypted member.
   ENCRYPTED_ZIP(
       "PK\\x03\\x04..[\\x01\\x03\\x09\\x0b]",
       "a password-protected zip archive",
@@ -42,6 +45,7 @@ enum FileFormat {
       "a pointer to a file in Git LFS",
       Kind.PACKED,
       "To get that file, run 'git lfs pull' in its repository."),
+  // A length-prefixed protobuf message, whose first field is one of Vault's first storage keys.
   STATE_BIN(
       "[\\x80-\\xff]{0,3}[\\x01-\\x7f]\\n[\\x01-\\x7f](audit|auth|core)/",
       "state.bin, which is only a part of a snapshot",
@@ -53,6 +57,7 @@ enum FileFormat {
       Kind.UNUSABLE,
       "Vault can't restore it. If you have the node's whole data directory, follow"
           + " docs/outage/quorum-lost.md."),
+  // ASCII armor, or the header and version of an OpenPGP session key packet.
   // Without --pinentry-mode loopback, gpg can't ask for a passphrase while it reads from stdin.
   GPG(
       "-----BEGIN PGP MESSAGE|(\\x84.|\\x85..|\\xc1..?)[\\x03\\x06]|[\\x8c\\xc3].[\\x04-\\x06]",
@@ -181,18 +186,19 @@ enum FileFormat {
     if (isClearlySnapshot(toLatin1(firstBytes), toLatin1(content))) {
       return SNAPSHOT;
     }
-    return Stream.of(values())
-        .filter(format ->
-            format
-                .matcher(format == CONSUL || format == SNAPSHOT ? content : firstBytes)
-                .lookingAt())
-        .findFirst()
-        .orElseThrow();
+    for (FileFormat format : values()) {
+      boolean isMatchedAfterGunzip = format == CONSUL || format == SNAPSHOT;
+      if (format.matcher(isMatchedAfterGunzip ? content : firstBytes).lookingAt()) {
+        return format;
+      }
+    }
+    return UNKNOWN;
   }
 
   /**
    * A shortcut past {@link #TERMINAL_MANGLED} and {@link #CONSUL}, whose patterns take milliseconds
-   * for each of a history's thousands of snapshots.
+   * for each of a history's thousands of snapshots. A bare LF rules out the first, and a lack of
+   * LastIndex the second.
    */
   private static boolean isClearlySnapshot(String firstBytes, String content) {
     int lineEnd = firstBytes.indexOf('\n');

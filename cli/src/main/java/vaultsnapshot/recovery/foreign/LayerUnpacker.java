@@ -33,7 +33,7 @@ record LayerUnpacker(String newDirectory) {
 
   /**
    * Identifies a file's format, and how to extract a snapshot from it. Returns empty for a snapshot
-   * that is plain or only gzipped again, even if it is damaged.
+   * that is plain or gzipped twice, even if it is damaged.
    *
    * @param in the whole file, including those bytes
    */
@@ -165,10 +165,7 @@ record LayerUnpacker(String newDirectory) {
         "unzip -p /dev/stdin", "unzip -q /dev/stdin -d", newDirectory);
   }
 
-  /**
-   * Returns whether a byte is a Base64 character other than the "=" padding. The padding is dropped
-   * so that text after it is still decoded, as the suggested shell command does.
-   */
+  /** Drops the "=" padding, so that text after it is still decoded, as {@code base64 -d} does. */
   private static boolean isBase64Char(int value, int next) {
     return value == '+' || value == '/' || (value < 128 && Character.isLetterOrDigit(value));
   }

@@ -31,9 +31,8 @@ public final class NonSnapshotFile {
   }
 
   /**
-   * Returns an error that explains why the file can't be used as it is. Returns empty for a
-   * snapshot that is plain or only gzipped again, of which only the beginning is read, so it can
-   * still be damaged.
+   * Returns an error that explains why the file can't be used as it is. Returns empty if it starts
+   * like a snapshot, even one that is gzipped twice. The rest isn't read, and can still be damaged.
    *
    * @param location the file's path, or its S3 URI
    * @param awsOptions the AWS CLI options for downloading the file, each with a leading space
@@ -45,6 +44,7 @@ public final class NonSnapshotFile {
     InputStream in = LayerUnpacker.bufferWithoutClosing(file);
     byte[] firstBytes = LayerUnpacker.peekFirstBytes(in);
     NonSnapshotFile nonSnapshotFile = new NonSnapshotFile(location, awsOptions, directory);
+    // The exception's type decides the exit code, which differs for a repacked file.
     return new LayerUnpacker(nonSnapshotFile.outputBaseName)
         .examine(firstBytes, in)
         .map(nonSnapshotFile::unusableFileMessage)

@@ -51,8 +51,10 @@ final class SnapshotMemberFinder {
     this.examiner = examiner;
   }
 
+  /** Once two members are snapshots, no further member can resolve the tie. */
   boolean needsMoreMembers() {
-    return !isBestTied || bestDiagnosis.orElseThrow().kind() != Kind.SNAPSHOT;
+    boolean hasTwoSnapshots = isBestTied && bestDiagnosis.orElseThrow().kind() == Kind.SNAPSHOT;
+    return !hasTwoSnapshots;
   }
 
   void examineMember(String name, InputStream content) throws IOException {
@@ -62,6 +64,7 @@ final class SnapshotMemberFinder {
       return;
     }
     FormatDiagnosis diagnosis = examiner.examine(content);
+    // Kinds are ordered from least to most likely to yield a snapshot.
     candidateCount += diagnosis.kind().compareTo(Kind.UNRELATED) > 0 ? 1 : 0;
     int comparisonToBest =
         diagnosis.kind().compareTo(bestDiagnosis.map(FormatDiagnosis::kind).orElse(Kind.UNRELATED));
@@ -71,6 +74,7 @@ final class SnapshotMemberFinder {
       isBestTied = false;
     } else if (bestDiagnosis.isPresent()
         && (comparisonToBest == 0 || name.equals(bestMemberName))) {
+      // A repeated name is a tie too, because extracting by name would print both members.
       isBestTied = true;
     }
   }
@@ -88,10 +92,9 @@ final class SnapshotMemberFinder {
       if (firstBytes.length > 0) {
         hashesByFileName.put(name, HexFormat.of().formatHex(hash.digest()));
       }
-      sha256SumsText =
-          name.equals("SHA256SUMS")
-              ? new String(firstBytes, StandardCharsets.UTF_8)
-              : sha256SumsText;
+      if (name.equals("SHA256SUMS")) {
+        sha256SumsText = new String(firstBytes, StandardCharsets.UTF_8);
+      }
     }
   }
 
@@ -107,21 +110,7 @@ final class SnapshotMemberFinder {
   FormatDiagnosis diagnoseBestMember(
       String printMemberCommand, String unpackAllCommand, String newDirectory) {
     if (hasIntactUnpackedSnapshot()) {
-      FormatDiagnosis unpackedDiagnosis = FormatDiagnosis.SNAPSHOT.withDetail("as its four files");
-      // Without COPYFILE_DISABLE, tar on macOS adds metadata files, which Vault rejects.
-      return SAFE_MEMBER_NAME.matcher(unpackedDirectory + "x").matches()
-          ? unpackedDiagnosis.withLeadingCommands(
-              "(mkdir %1$s && %2$s %1$s && COPYFILE_DISABLE=1 tar -cf - -C %3$s %4$s)"
-                  .formatted(
-                      newDirectory,
-                      unpackAllCommand,
-                      Printable.shellWord(newDirectory + "/" + unpackedDirectory),
-                      String.join(" ", SNAPSHOT_MEMBERS)),
-              "gzip")
-          : FormatDiagnosis.withoutCommand(
-              unpackedDiagnosis.layerDescriptions().getFirst(),
-              Kind.SNAPSHOT,
-              FileFormat.WHOLE_SNAPSHOT_ADVICE);
+      return diagnoseUnpackedSnapshot(unpackAllCommand, newDirectory);
     }
     if (bestDiagnosis.isEmpty()) {
       return hashesByFileName.containsKey("state.bin")
@@ -147,6 +136,23 @@ final class SnapshotMemberFinder {
         ? diagnosis.withManualUnpacking()
         : diagnosis.withLeadingCommands(
             printMemberCommand + " " + Printable.shellWord(bestMemberName));
+  }
+
+  private FormatDiagnosis diagnoseUnpackedSnapshot(String unpackAllCommand, String newDirectory) {
+    FormatDiagnosis diagnosis = FormatDiagnosis.SNAPSHOT.withDetail("as its four files");
+    if (!SAFE_MEMBER_NAME.matcher(unpackedDirectory + "state.bin").matches()) {
+      String description = diagnosis.layerDescriptions().getFirst();
+      return FormatDiagnosis.withoutCommand(
+          description, Kind.SNAPSHOT, FileFormat.WHOLE_SNAPSHOT_ADVICE);
+    }
+
+    String directory = Printable.shellWord(newDirectory + "/" + unpackedDirectory);
+    // Without COPYFILE_DISABLE, tar on macOS adds metadata files, which Vault rejects.
+    String repackCommand =
+        "(mkdir %1$s && %2$s %1$s && COPYFILE_DISABLE=1 tar -cf - -C %3$s %4$s)"
+            .formatted(
+                newDirectory, unpackAllCommand, directory, String.join(" ", SNAPSHOT_MEMBERS));
+    return diagnosis.withLeadingCommands(repackCommand, "gzip");
   }
 
   private boolean hasIntactUnpackedSnapshot() {

@@ -36,7 +36,7 @@ final class TarInputStream extends BulkReadInputStream {
       }
       TarHeader header = TarHeader.parse(block, "a file");
       remainingBytes = header.sizeBytes();
-      paddingBytes = -remainingBytes & (TarHeader.BLOCK_BYTES - 1);
+      paddingBytes = Math.floorMod(-remainingBytes, TarHeader.BLOCK_BYTES);
       if (header.type() == TarHeader.TYPE_REGULAR_FILE) {
         return Optional.of(longName.orElse(header.name()));
       }

@@ -5,8 +5,9 @@ import java.util.Optional;
 import vaultsnapshot.recovery.history.SnapshotFolder.ListingEntry;
 
 /**
- * Decides what a snapshot is compared with, so that tier folders such as {@code daily/} neither
- * stop nor slow down a run that needs nothing from them. Sends no request.
+ * Chooses the snapshots that a selected one is checked against, to detect that it may be from
+ * another cluster. Tier folders such as {@code daily/} must neither stop nor slow down a run that
+ * needs nothing from them. Sends no request.
  */
 public final class TierFolderRules {
   private final List<ListingEntry> listing;
@@ -25,14 +26,16 @@ public final class TierFolderRules {
     this.conflict = conflict;
   }
 
-  /** Returns the history's tier conflict, if it has one and the file is in a tier folder. */
+  /**
+   * Returns the evidence, if any, that the file's tier folders hold another cluster's snapshots.
+   */
   public Optional<TierFolderConflict> conflictAffecting(HistoryFile file) {
     return file.isInTierFolder() ? conflict : Optional.empty();
   }
 
   /**
-   * Returns a file and the snapshots to compare it with: the whole history for a file in a tier
-   * folder, and otherwise only the files outside those folders, which have their own positions.
+   * Returns the timeline in which to look for a file's neighbors. For a file outside the tier
+   * folders, it leaves those out, so its positions differ from the whole history's.
    */
   public Timeline comparisonTimelineFor(HistoryFile file) {
     List<ListingEntry> filesOutsideTierFolders =
@@ -44,8 +47,8 @@ public final class TierFolderRules {
 
   /**
    * For a snapshot in a tier folder, returns the one that would be selected if there were no tier
-   * folders: the newest outside them that isn't newer. It knows only the files that any query has
-   * read so far, which always include {@link TierFolderConflict}'s sample.
+   * folders. It considers only the files that have been read so far. {@link
+   * TierFolderConflict#find} has always read some, across the history's whole period.
    */
   Optional<HistoryFile> findRunnerUpOutsideTiers(HistoryFile chosenSnapshot) {
     if (!chosenSnapshot.isInTierFolder()) {

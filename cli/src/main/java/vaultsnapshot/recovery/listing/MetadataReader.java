@@ -38,6 +38,7 @@ public record MetadataReader(SnapshotCatalog catalog) {
     List<ListedSnapshot> snapshots = new ArrayList<>();
     for (ListedSnapshot listed : allSnapshots) {
       Instant timeInName = listed.name().scheduledAt();
+      // A snapshot is taken after the time in its name, and much later if its event was delayed.
       boolean mayBeLate = !timeInName.plus(EventReader.MAX_EVENT_AGE).isBefore(time);
       if (!timeInName.isBefore(time) || (mayBeLate && !wasTakenBefore(listed, time))) {
         snapshots.add(listed);

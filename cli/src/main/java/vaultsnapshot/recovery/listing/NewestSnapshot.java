@@ -88,6 +88,7 @@ public record NewestSnapshot(SnapshotCatalog catalog, Consumer<String> noteSink)
       storedObject.get().clusterId().ifPresent(id -> newestLineByCluster.putIfAbsent(id, line));
     }
     requireRefusedAreOlder(refusals, newestTime);
+    // A gateway can send a 404 too, so only a new listing shows that the snapshot is gone.
     if (newest.isEmpty() && !missingNames.isEmpty() && catalog.isListed(missingNames.getFirst())) {
       throw new ExplainedException(
           missingNames.getFirst().key() + ": " + SnapshotCatalog.LISTED_BUT_404_MESSAGE);

@@ -158,8 +158,8 @@ public record SnapshotPageReader(
   }
 
   /**
-   * Gives the cause and the fix once for each kind of failure, as one key can affect many rows. The
-   * page itself reports the newest snapshot's failure.
+   * Gives the cause and the fix once for each kind of failure, as one KMS key can affect many rows.
+   * The page itself reports the newest snapshot's failure.
    */
   private void warnOfOtherFailures(
       Collection<ExplainedException> failures, Optional<ExplainedException> newest) {

@@ -25,7 +25,8 @@ import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.tasks.Task;
 
 /**
- * Reads one snapshot's row of a {@link SnapshotPage}.
+ * Reads a row of a {@link SnapshotPage}: call {@link #lookUp}, and pass its result to {@link
+ * #readRow}.
  *
  * @param lastAudit the last backup audit's result, if it could be read
  * @param labelIfNoExpiry the retention to show if no expiry can be calculated
@@ -68,6 +69,7 @@ record SnapshotRowReader(
 
   static String failureLabel(ExplainedException failure) {
     if (!(failure instanceof BucketException refusal) || refusal.status() == 404) {
+      // Besides S3's errors, only the one that lookUp creates for a 404 gets here.
       return "listed, but not found";
     }
     if (refusal.hasUnusableKmsKey()) {
@@ -94,7 +96,7 @@ record SnapshotRowReader(
       if (!failure.isPermanentDenial()) {
         throw failure;
       }
-      // The metadata doesn't need the KMS key.
+      // The checksum needs the KMS key, but the other metadata doesn't.
       Optional<BucketObject> metadata =
           Task.runOrEmptyOnPermanentFailure(() -> catalog.find(name)).orElse(Optional.empty());
       return Optional.of(Lookup.failed(metadata, failure));
@@ -109,7 +111,8 @@ record SnapshotRowReader(
     }
     Optional<Receipt> receipt = Optional.empty();
     if (!hasReceiptExpiredFirst(listed)) {
-      StoredSnapshotCheck check = new StoredSnapshotCheck(catalog, Cores.ONE, _ -> {});
+      StoredSnapshotCheck check =
+          new StoredSnapshotCheck(catalog, Cores.ONE, /* onBytes= */ _ -> {});
       receipt = check.checkReceipt(listed.name(), storedObject, problems);
     }
     return new Lookup(Optional.of(storedObject), receipt, problems, Optional.empty());
@@ -118,7 +121,7 @@ record SnapshotRowReader(
   /** S3 deletes an expired snapshot and its receipt separately, so either can go first. */
   private boolean hasReceiptExpiredFirst(ListedSnapshot listed) throws InterruptedException {
     return !listed.hasReceipt()
-        && expiry.mayBeTaggedToExpire(listed.name())
+        && expiry.mayBeTaggedToExpire(listed.name()) // Can save the request for the tag.
         && expiry.isTaggedToExpire(listed.name());
   }
 
@@ -161,6 +164,8 @@ record SnapshotRowReader(
 
     Optional<String> tag = tagUnlessRefused.get();
     Instant storedAt = period.snapshot().storedAt();
+    // If the function has already tagged the snapshot to expire, the tag's lifecycle rule sets the
+    // time. Otherwise, the time is when a later backup may tag it.
     Instant expiryTime =
         period.isExpiredByTag(tag)
             ? RetentionTag.expiryTimeOf(period.expiryTag(), storedAt, expiry.days())

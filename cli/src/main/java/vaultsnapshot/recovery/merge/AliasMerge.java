@@ -22,9 +22,12 @@ import vaultsnapshot.recovery.snapshot.items.IdentityStore;
  * same name and auth method: the server would merge the two at startup, and either one could lose
  * its ID.
  *
- * <p>The merge first decides which aliases to revert or remove, and only then changes the draft.
- * Without {@link IdentityMergeOptions#overwritesExisting}, as in a plain {@code recover}, it only
- * recovers deleted aliases, which can displace an entity that a login created.
+ * <p>{@code old} is an alias before the incident, {@code after} right after it, and {@code current}
+ * now. The merge first decides which aliases to revert or remove, and only then changes the draft.
+ *
+ * <p>A plain {@code recover} runs without {@link IdentityMergeOptions#overwritesExisting}, and its
+ * incident is everything since the snapshot. It only recovers deleted aliases, which can displace
+ * an entity that a login created.
  */
 final class AliasMerge {
   private final IdentityDraft draft;
@@ -101,22 +104,27 @@ final class AliasMerge {
   }
 
   void run() {
-    for (OwnedAlias after : afterById.values()) {
-      if (draft.options.overwritesExisting() && !beforeById.containsKey(after.id())) {
-        decideOnAddition(after);
-      }
-    }
-    for (OwnedAlias old : beforeById.values()) {
-      if (!old.isSame(afterById.get(old.id()))) {
-        decideOnChange(old);
-      }
-    }
+    decide();
     dropBlockedReverts();
 
     displaceRivals();
     detachFromCurrentOwners();
     for (OwnedAlias old : aliasesToRevert.values()) {
       draft.updateIfPresent(old.owner().id(), owner -> owner.withAlias(old.alias()));
+    }
+  }
+
+  /** Fills {@link #idsToRemove} and {@link #aliasesToRevert}, or reports why an alias stays. */
+  private void decide() {
+    for (OwnedAlias after : afterById.values()) {
+      if (draft.options.overwritesExisting() && !beforeById.containsKey(after.id())) {
+        decideOnAddition(after);
+      }
+    }
+    for (OwnedAlias old : beforeById.values()) {
+      if (needsRevert(old)) {
+        decideOnChange(old);
+      }
     }
   }
 
@@ -147,27 +155,33 @@ final class AliasMerge {
         .anyMatch(old -> !willHaveAuthMethod(new OwnedAlias(owner, old)));
   }
 
-  /** Decides on an alias that the incident deleted, edited, or moved to another owner. */
-  private void decideOnChange(OwnedAlias old) {
+  /** Returns whether the incident changed an alias, the user selected it, and nobody fixed it. */
+  private boolean needsRevert(OwnedAlias old) {
     OwnedAlias after = afterById.get(old.id());
-    OwnedAlias current = nowById.get(old.id());
-    if (old.isSame(current) || !isChangeSelected(old, after)) {
-      return;
+    if (old.isSame(after) || old.isSame(nowById.get(old.id())) || !isChangeSelected(old, after)) {
+      return false;
     }
-    boolean stillHasIncidentsEdit = after != null && after.isSame(current);
-    if (!stillHasIncidentsEdit && isRepairedByHand(old)) {
-      return;
-    }
+    return stillHasIncidentsEdit(old) || !isRepairedByHand(old);
+  }
 
-    String owner = old.owner().id();
-    if (draft.get(owner).isEmpty()) {
-      if (after != null && stillHasIncidentsEdit && isSelected(after)) {
-        removeFromNewOwnerOrReport(old, after);
-      }
+  private boolean stillHasIncidentsEdit(OwnedAlias old) {
+    OwnedAlias after = afterById.get(old.id());
+    return after != null && after.isSame(nowById.get(old.id()));
+  }
+
+  /**
+   * Decides on an alias that the incident deleted, edited, or moved to another owner. It can't
+   * exist without its owner and its auth method, so those are checked before any later edit.
+   */
+  private void decideOnChange(OwnedAlias old) {
+    String ownerId = old.owner().id();
+    OwnedAlias current = nowById.get(old.id());
+    if (draft.get(ownerId).isEmpty()) {
+      removeFromNewOwnerOrReport(old);
     } else if (isMethodExcluded(old) || !willHaveAuthMethod(old)) {
       reportMethodLeftOut(old);
     } else if (wasChangedAfterIncident(old)) {
-      draft.reportUnreverted(owner, MergeSkipReason.EDITED_LATER, List.of("aliases"));
+      draft.reportUnreverted(ownerId, MergeSkipReason.EDITED_LATER, List.of("aliases"));
     } else if (current == null) {
       aliasesToRevert.put(old.id(), old);
     } else {
@@ -176,12 +190,10 @@ final class AliasMerge {
   }
 
   private boolean wasChangedAfterIncident(OwnedAlias old) {
-    OwnedAlias after = afterById.get(old.id());
-    OwnedAlias current = nowById.get(old.id());
-    if (after == null) {
-      return current != null || hasDeletedSuccessor(old);
+    if (afterById.containsKey(old.id())) {
+      return !stillHasIncidentsEdit(old);
     }
-    return !after.isSame(current);
+    return nowById.containsKey(old.id()) || hasDeletedSuccessor(old);
   }
 
   /** Reverts an alias that still exists, if the merge may change its current owner. */
@@ -205,7 +217,12 @@ final class AliasMerge {
    * so that its logins don't keep the new owner's permissions. If the incident itself deleted the
    * old owner or created the new one, the alias stays where it is, and is reported as not reverted.
    */
-  private void removeFromNewOwnerOrReport(OwnedAlias old, OwnedAlias movedAlias) {
+  private void removeFromNewOwnerOrReport(OwnedAlias old) {
+    OwnedAlias movedAlias = afterById.get(old.id());
+    if (movedAlias == null || !stillHasIncidentsEdit(old) || !isSelected(movedAlias)) {
+      return; // The alias is gone with its owner, was edited later, or isn't selected.
+    }
+
     String owner = old.owner().id();
     if (draft.wasDeletedByIncident(owner) || draft.before.get(movedAlias.owner().id()).isEmpty()) {
       draft.reportUnreverted(
@@ -347,9 +364,8 @@ final class AliasMerge {
   }
 
   /**
-   * Returns whether a conflicting alias may be removed, which requires that a login or the incident
-   * created it, and that it wasn't edited since. If a login created its entity and somebody has
-   * disabled that entity, the alias stays, because removing it would let the user log in again.
+   * Returns whether a conflicting alias may be removed: either with its entity, if a login created
+   * that and nobody has touched it, or alone, if the incident added it and nobody has edited it.
    */
   private boolean mayBeDisplaced(OwnedAlias rival) {
     String owner = rival.owner().id();
@@ -367,7 +383,9 @@ final class AliasMerge {
     if (draft.before.get(owner).isPresent()) {
       return true;
     }
-    // A new owner keeps its alias if a login created the owner, or if it was edited later.
+    // The owner is new. If a login created it, somebody has touched it since, for example to
+    // disable
+    // it. Removing the alias would then let the user log in again.
     return !Identity.isGeneratedName(rival.owner().name())
         && !IdentityMerge.isEditedLater(draft, owner);
   }

@@ -104,6 +104,7 @@ public final class CaRecords {
     if (!settings.parsedKey().relativeKey().matches("config/(issuers|keys)")) {
       return Optional.empty();
     }
+    // The default of config/issuers is stored at config/issuer/ID, and likewise for keys.
     return Json.text(settings.fields(), "default")
         .map(id -> settings.parsedKey().storageKey().replaceFirst("s$", "/") + id);
   }

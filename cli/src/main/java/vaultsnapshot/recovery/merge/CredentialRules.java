@@ -8,12 +8,18 @@ import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.items.RecordType;
 import vaultsnapshot.recovery.snapshot.items.StoredItem;
 
-/** Decides which credentials an item has lost, and whether the merge brings them back. */
+/**
+ * Decides which credentials an item has lost, and whether the merge reverts them. {@code old} is
+ * the item before the incident, {@code after} right after it, and {@code now} the current one.
+ *
+ * <p>The incident can be a <i>run</i>: an earlier {@code recover} or {@code undo}, which may have
+ * made old credentials valid again. Reverting a run must not lose credentials from after it.
+ */
 record CredentialRules(UndoMode mode, UndoSelection selection) {
   /**
    * Returns the names of the credentials that a later state lacks. A run never rotates an OIDC key,
-   * so other signing keys are a loss. It does rotate a static role, whose old password no longer
-   * works.
+   * so there any difference in its field {@code keys} is a loss. That doesn't hold for other items:
+   * a run does rotate a static role, whose old password no longer works.
    */
   List<String> credentialsLostIn(StoredItem old, StoredItem later) {
     return mode.revertsEarlierRun()
@@ -40,10 +46,13 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
         && (wasAccountEdited || !credentialsLostIn(old, after).isEmpty());
   }
 
-  /** Destroying the secret IDs that a run revived is part of its revert, and not later work. */
+  /**
+   * Returns {@code after} without the secret IDs that only it has. Destroying those that a run made
+   * valid again is part of reverting that run, so it doesn't count as later work.
+   */
   private static StoredItem withoutRedestroyedSecretIds(
       StoredItem old, StoredItem after, StoredItem now) {
-    Set<String> destroyedSecretIdKeys = new HashSet<>(after.secretIdKeys(_ -> true));
+    Set<String> destroyedSecretIdKeys = new HashSet<>(allSecretIdKeys(after));
     destroyedSecretIdKeys.removeAll(old.records().keySet());
     destroyedSecretIdKeys.removeAll(now.records().keySet());
     return after.withoutSecretIds(destroyedSecretIdKeys);
@@ -55,20 +64,21 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
         && mode.mayReplaceCredentials(wouldLoseNewerCredentials(after, now));
   }
 
-  /** Returns whether an item may replace its successor, and so the successor's credentials. */
+  /** Returns whether a deleted item may replace the one that the incident created in its place. */
   boolean mayReplaceSuccessor(ItemRef item, StoredItem old, StoredItem successor, StoredItem now) {
     if (!mode.revertsEarlierRun() || credentialsLostIn(old, now).isEmpty()) {
       return true;
     }
-    // The printed command has no --old-credentials for a key that the run only renamed.
+    // A key needs no --old-credentials, because the undo command that a run prints has none for a
+    // key that it only renamed.
     return old.parsedKey().type().holdsKeyMaterial()
         ? mode.mayReplaceCredentials(/* wouldLoseNewerCredentials= */ false)
         : revertsCredentials(item, successor, now);
   }
 
   /**
-   * Returns whether a user or role still has a password or ID that the run may have written.
-   * Vault's own account, such as an LDAP bind password, lets nobody log in.
+   * Returns whether a user or role still has a password or ID that the run changed. Vault's own
+   * account, such as an LDAP bind password, doesn't count, because it lets nobody log in.
    */
   boolean keepsCredentialOfRevertedRun(StoredItem old, StoredItem after, StoredItem now) {
     Set<String> fields = new HashSet<>(old.fieldRules().credentialFields());
@@ -90,7 +100,7 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
         : MergeSkipReason.KEPT_SIGNING_KEYS;
   }
 
-  /** A key, such as a transit key, is never lost, because the plan renames it. */
+  /** Returns whether credentials changed after the incident. A key is renamed instead of lost. */
   private static boolean wouldLoseNewerCredentials(StoredItem after, StoredItem now) {
     Set<String> fields = new HashSet<>(after.fieldRules().credentialFields());
     after
@@ -100,7 +110,11 @@ record CredentialRules(UndoMode mode, UndoSelection selection) {
     return !after.parsedKey().type().holdsKeyMaterial()
         && (differ(fields, after, now)
             || !after.credentialsLostIn(now).isEmpty()
-            || !after.secretIdKeys(_ -> true).containsAll(now.secretIdKeys(_ -> true)));
+            || !allSecretIdKeys(after).containsAll(allSecretIdKeys(now)));
+  }
+
+  static Set<String> allSecretIdKeys(StoredItem item) {
+    return item.secretIdKeys(_ -> true);
   }
 
   private static boolean differ(Collection<String> fields, StoredItem one, StoredItem other) {

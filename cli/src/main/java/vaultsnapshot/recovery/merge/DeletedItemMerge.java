@@ -86,7 +86,7 @@ final class DeletedItemMerge {
   private MergeResult mergeWithReappearedItem(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem now) {
     if (old.parsedKey().type().canDetectRecreation()) {
-      return MergeResult.NOTHING;
+      return MergeResult.NOTHING; // Its ID proves that it is the original.
     }
     if (!isSameExceptCredentials(old, now)) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);

@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.snapshot.products.PolicyText;
 public record DenyingPolicies(Set<FullPath> paths) {
   static final DenyingPolicies NONE = new DenyingPolicies(Set.of());
 
-  /** Judges the policies as they will be after these writes, so that a repeated merge agrees. */
+  /** Judges the policies as they will be after the writes, which a second merge would see too. */
   static DenyingPolicies afterWrites(MergeResult mergeResult, ClusterState now) {
     Map<String, StoredItem> items = new HashMap<>(now.items());
     for (WantedWrite write : mergeResult.wantedWrites()) {

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.plan.MergeSkipReason;
@@ -29,6 +30,7 @@ final class EditedItemMerge {
     this.states = states;
     this.selection = selection;
     this.credentialRules = new CredentialRules(states.mode, selection);
+    // Only the revert of an earlier run needs the current deny rules.
     this.denyingPoliciesNow =
         states.mode.revertsEarlierRun()
             ? DenyingPolicies.afterWrites(MergeResult.NOTHING, states.now)
@@ -48,7 +50,7 @@ final class EditedItemMerge {
 
   /** Secret IDs that disappeared after the incident were revoked on purpose or used up. */
   private StoredItem withoutSecretIdsLostLater(StoredItem old, StoredItem after) {
-    Set<String> lostCredentials = new HashSet<>(after.secretIdKeys(_ -> true));
+    Set<String> lostCredentials = new HashSet<>(CredentialRules.allSecretIdKeys(after));
     states.now.item(old.id()).ifPresent(now -> lostCredentials.removeAll(now.records().keySet()));
     return old.withoutSecretIds(lostCredentials);
   }
@@ -65,6 +67,7 @@ final class EditedItemMerge {
       return revertEdit(item, mount, old, after);
     }
     if (TransitVersions.hasLostAny(old, after, oldestStoredVersion)) {
+      // The note on trimmed versions replaces the general one on kept credentials.
       StoredItem trimmed = TransitVersions.withMinVersionsAtLeast(oldestStoredVersion, old);
       return withoutKeptCredentialsNotes(revertEdit(item, mount, trimmed, after))
           .withUnrevertedIfAny(
@@ -108,6 +111,7 @@ final class EditedItemMerge {
     return mergeFieldsAndCredentials(item, mount, old, after, now.get());
   }
 
+  /** Merges the fields, and refuses a result that would reopen access. */
   private MergeResult mergeFieldsAndCredentials(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem after, StoredItem now) {
     boolean revertsCredentials = credentialRules.revertsCredentialsWithEdit(item, old, after, now);
@@ -135,29 +139,34 @@ final class EditedItemMerge {
         return MergeResult.ofUnreverted(item, MergeSkipReason.BOUND_TO_RUN_CREDENTIALS);
       }
     }
-
-    Supplier<WantedWrite> write =
-        () ->
-            new WantedWrite.Item(
-                item,
-                mount,
-                Optional.of(now),
-                Optional.of(withFields(old, merged.fields())),
-                revertsCredentials);
     List<String> lostCredentials = credentialRules.credentialsStillLostIn(old, after, now);
-    boolean recoversLostCredentials = revertsCredentials && !lostCredentials.isEmpty();
-    if (recoversLostCredentials && old.parsedKey().type().holdsKeyMaterial()) {
-      // Revert the whole key instead of merging its fields, because its current settings can refer
-      // to versions that the old key lacks.
-      return MergeResult.ofWrite(
-          new WantedWrite.Item(
-              item, mount, Optional.of(now), Optional.of(old), /* revertsCredentials= */ true));
-    }
-    if (recoversLostCredentials) {
-      // Secret IDs have storage records of their own, so recovering them needs a write even if none
-      // of the role's fields changes.
+    return planWrite(item, mount, old, now, merged, revertsCredentials, lostCredentials);
+  }
+
+  /** Writes the merged fields, and either recovers the lost credentials or reports them. */
+  private MergeResult planWrite(
+      ItemRef item,
+      NamespacedMount mount,
+      StoredItem old,
+      StoredItem now,
+      FieldMerge.Result merged,
+      boolean revertsCredentials,
+      List<String> lostCredentials) {
+    Function<StoredItem, WantedWrite> writeOf =
+        wanted ->
+            new WantedWrite.Item(
+                item, mount, Optional.of(now), Optional.of(wanted), revertsCredentials);
+    Supplier<WantedWrite> write = () -> writeOf.apply(withFields(old, merged.fields()));
+    if (revertsCredentials && !lostCredentials.isEmpty()) {
+      if (old.parsedKey().type().holdsKeyMaterial()) {
+        // Revert the whole key, because its current settings can refer to versions that the old
+        // key lacks.
+        return MergeResult.ofWrite(writeOf.apply(old));
+      }
+      // Secret IDs have records of their own, so they need a write even if no field changes.
       return MergeResult.ofFields(item, merged.withForcedWrite(), write);
     }
+
     List<String> writtenFields =
         MergeResult.planNames(old.fieldRules().differingFields(merged.fields(), now.fields()));
     List<String> unrevertedCredentials =

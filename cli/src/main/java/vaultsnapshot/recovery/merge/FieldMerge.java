@@ -74,7 +74,7 @@ public final class FieldMerge {
    * The field that is certain to name Vault's policies. An engine's {@code policies} can be
    * Consul's or Nomad's, whose names are case-sensitive.
    */
-  private String vaultPoliciesField = "token_policies";
+  private final String vaultPoliciesField;
 
   private final Set<String> conflicts = new TreeSet<>();
   private final Set<String> laterEditsInSameUnit = new TreeSet<>();
@@ -106,7 +106,7 @@ public final class FieldMerge {
     Result withForcedWrite() {
       return new Result(
           fields,
-          true,
+          /* needsWrite= */ true,
           conflicts,
           laterEditsInSameUnit,
           fieldsBoundToPassword,
@@ -120,8 +120,14 @@ public final class FieldMerge {
     }
   }
 
-  private FieldMerge(FieldRules rules, JsonObject before, JsonObject after, JsonObject now) {
+  private FieldMerge(
+      FieldRules rules,
+      JsonObject before,
+      JsonObject after,
+      JsonObject now,
+      String vaultPoliciesField) {
     this.rules = rules;
+    this.vaultPoliciesField = vaultPoliciesField;
     // A record from before Vault 1.2 has only the deprecated field names until it is written again.
     // So if any state has the current names, convert all three states to them.
     boolean usesCurrentNames =
@@ -144,14 +150,14 @@ public final class FieldMerge {
       JsonObject after,
       JsonObject now,
       boolean revertsCredentials) {
-    return new FieldMerge(rules, before, after, now).run(revertsCredentials).result(before, now);
+    FieldMerge fieldMerge = new FieldMerge(rules, before, after, now, "token_policies");
+    return fieldMerge.run(revertsCredentials).result(before, now);
   }
 
   static Result mergeIdentity(
       FieldRules rules, JsonObject before, JsonObject after, JsonObject now) {
-    FieldMerge fieldMerge = new FieldMerge(rules, before, after, now);
-    fieldMerge.vaultPoliciesField = "policies";
-    return fieldMerge.run(false).result(before, now);
+    FieldMerge fieldMerge = new FieldMerge(rules, before, after, now, "policies");
+    return fieldMerge.run(/* revertsCredentials= */ false).result(before, now);
   }
 
   /** Merges a user, role or auth method. Its policies are reverted only with its other settings. */
@@ -161,13 +167,14 @@ public final class FieldMerge {
       JsonObject after,
       JsonObject now,
       boolean revertsCredentials) {
-    FieldMerge fieldMerge = new FieldMerge(rules, before, after, now).run(revertsCredentials);
-    fieldMerge.keepPoliciesIfSettingsKept();
+    FieldMerge fieldMerge = new FieldMerge(rules, before, after, now, "token_policies");
+    fieldMerge.run(revertsCredentials).keepPoliciesIfSettingsKept();
     return fieldMerge.result(before, now);
   }
 
   private FieldMerge run(boolean revertsCredentials) {
-    mergeSettings(mergeCredentials(revertsCredentials));
+    Set<String> settledFields = mergeCredentials(revertsCredentials);
+    mergeSettings(settledFields);
     keepTtlsWithinMax();
     return this;
   }
@@ -177,8 +184,11 @@ public final class FieldMerge {
     Set<String> settledFields = new HashSet<>(rules.credentialFields());
     Set<String> fieldsToRevert =
         new HashSet<>(revertsCredentials ? rules.credentialFields() : Set.of());
+    // A password that the incident erased, and that is still empty, is always reverted.
     List<String> erasedPasswords = new ArrayList<>(rules.erasedPasswordFields(before, after));
     erasedPasswords.retainAll(rules.erasedPasswordFields(before, now));
+    // A password is only valid with its username and URL. Either they are reverted together, or the
+    // password stays, and a new password keeps them from being reverted.
     for (FieldRules.AccountFields account : rules.accounts()) {
       List<String> changedFields =
           rules.differingFields(account.fieldsBoundToPassword(), before, after);
@@ -218,8 +228,8 @@ public final class FieldMerge {
   }
 
   private void mergeAsUnit(List<String> fields) {
-    List<String> unrevertedFields =
-        rules.differingFields(rules.differingFields(fields, before, after), before, now);
+    List<String> changedByIncident = rules.differingFields(fields, before, after);
+    List<String> unrevertedFields = rules.differingFields(changedByIncident, before, now);
     if (unrevertedFields.isEmpty()) {
       return;
     }
@@ -320,6 +330,7 @@ public final class FieldMerge {
     List<String> changedFields = rules.differingFields(allFields, merged, now);
     JsonObject fields = storedNow.deepCopy();
     FieldRules.copyFields(changedFields, merged, fields);
+    // Auth methods fall back to a deprecated field, so it must not keep a stale value.
     for (String name : changedFields) {
       for (String deprecatedName : DEPRECATED_NAMES.getOrDefault(name, List.of())) {
         fields.remove(deprecatedName);

@@ -38,7 +38,7 @@ final class IdentityDraft {
 
   private final Map<String, String> originalIdByRemovedId = new HashMap<>();
 
-  /** The members and parents that each group regains under new IDs, by the group's ID. */
+  /** The stale IDs of the members and parents that each group regains, by the group's ID. */
   private final Map<String, Set<String>> relinkedIdsByGroup = new HashMap<>();
 
   private final Set<String> idsWithOldMfaSecrets = new HashSet<>();
@@ -104,8 +104,9 @@ final class IdentityDraft {
   }
 
   /**
-   * Makes sure that a recovered membership is written. Vault can leave a deleted ID in a group,
-   * which then seems to need no write, although the API recreates the other side with a new ID.
+   * Makes sure that a recovered membership is written, if the API recreates its member or parent
+   * with a new ID. Vault can leave the deleted ID in the group, which would then seem to need no
+   * write. So {@link #result} compares with the group as if it lacked that ID.
    */
   void forceWriteIfIdChanges(Membership membership) {
     if (!options.keepsOriginalIds() && now.get(membership.referencedId()).isEmpty()) {
@@ -129,7 +130,7 @@ final class IdentityDraft {
     originalIdByRemovedId.put(id, originalId);
   }
 
-  /** Discards the merge's changes to an entity or group. */
+  /** Gives up recovering a deleted entity or group. What was reported about it stays. */
   void discardChanges(String id) {
     changedIdentities.remove(id);
     idsWithOldMfaSecrets.remove(id);
@@ -180,15 +181,17 @@ final class IdentityDraft {
 
   MergedIdentities result() {
     List<WantedWrite> wantedWrites = new ArrayList<>();
-    changedIdentities.forEach((id, after) -> {
-      Optional<Identity> before = now.get(id).map(this::withoutRelinkedIds);
-      if (before.isEmpty()
-          || after.isEmpty()
-          || !before.get().compareWithLater(after.get()).isSame()) {
+    changedIdentities.forEach((id, wanted) -> {
+      Optional<Identity> current = now.get(id).map(this::withoutRelinkedIds);
+      boolean isUnchanged =
+          current.isPresent()
+              && wanted.isPresent()
+              && current.get().compareWithLater(wanted.get()).isSame();
+      if (!isUnchanged) {
         ItemRef item = ItemRef.of(id, refOf(originalIdByRemovedId.getOrDefault(id, id)).path());
         wantedWrites.add(
             new WantedWrite.EntityOrGroup(
-                item, mount, before, after, idsWithOldMfaSecrets.contains(id)));
+                item, mount, current, wanted, idsWithOldMfaSecrets.contains(id)));
       }
     });
     return new MergedIdentities(

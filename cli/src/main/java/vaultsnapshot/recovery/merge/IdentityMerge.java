@@ -14,6 +14,7 @@ import vaultsnapshot.recovery.plan.MergeSkipReason;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.recovery.snapshot.items.IdentityStore;
+import vaultsnapshot.recovery.snapshot.items.ItemComparison;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
 /**
@@ -47,10 +48,10 @@ public final class IdentityMerge {
   }
 
   /**
-   * Merges the entities and groups. An entity or group that was added stays in each group that
-   * gives it a policy with a deny rule.
+   * Merges the entities and groups, and repeats that until it finds no more exact copies.
    *
    * @param recoveredMountUuids the UUIDs of the deleted auth methods that this run recovers
+   * @param denyingPolicies the policies for which {@link MembershipMerge} keeps an added member
    */
   static MergedIdentities merge(
       ThreeStates states,
@@ -120,16 +121,21 @@ public final class IdentityMerge {
                 alias -> existingAccessors.contains(alias.accessor())));
     recreatedIds
         .entrySet()
-        .removeIf(recreation -> {
-          ItemRef original = draftWithOriginalIds.refOf(recreation.getKey());
-          // If the original and the supposed copy both existed right after the incident, they are
-          // distinct identities.
-          return selection.excludes(original)
-              || (draftWithOriginalIds.wasDeletedByIncident(original.id())
-                  ? options.replacesNamesakes() && selection.selects(original)
-                  : draftWithOriginalIds.after.get(recreation.getValue()).isPresent());
-        });
+        .removeIf(ids -> isRejected(ids.getKey(), ids.getValue(), draftWithOriginalIds, selection));
     return recreatedIds;
+  }
+
+  private static boolean isRejected(
+      String originalId, String recreatedId, IdentityDraft draft, UndoSelection selection) {
+    ItemRef original = draft.refOf(originalId);
+    if (selection.excludes(original)) {
+      return true;
+    }
+    if (draft.wasDeletedByIncident(originalId)) {
+      return draft.options.replacesNamesakes() && selection.selects(original);
+    }
+    // If both existed right after the incident, they are distinct identities.
+    return draft.after.get(recreatedId).isPresent();
   }
 
   private void run() {
@@ -163,16 +169,18 @@ public final class IdentityMerge {
           FieldMerge.mergeIdentity(
               FIELD_RULES, old.settings(), after.settings(), now.get().settings());
       if (result.needsWrite()) {
-        draft.put(now.get().withSettings(result.fields(), old));
+        draft.put(now.get().withSettings(result.fields(), /* source= */ old));
       }
       if (!result.conflicts().isEmpty()) {
         draft.reportUnreverted(old.id(), MergeSkipReason.EDITED_LATER, result.conflicts());
       }
     }
-    if (old.hasMfaSecretsMissingFrom(after) && old.hasMfaSecretsMissingFrom(now.get())) {
-      mergeMfaSecrets(
-          old,
-          after.hasMfaSecretsMissingFrom(now.get()) || now.get().hasMfaSecretsMissingFrom(after));
+    boolean areMfaSecretsStillLost =
+        old.hasMfaSecretsMissingFrom(after) && old.hasMfaSecretsMissingFrom(now.get());
+    if (areMfaSecretsStillLost) {
+      boolean haveChangedLater =
+          after.hasMfaSecretsMissingFrom(now.get()) || now.get().hasMfaSecretsMissingFrom(after);
+      mergeMfaSecrets(old, haveChangedLater);
     }
   }
 
@@ -217,6 +225,7 @@ public final class IdentityMerge {
     draft.revertMfaSecrets(old.id());
   }
 
+  /** Only the replacement that the incident created gives way, unless it was edited or deleted. */
   private Optional<MergeSkipReason> findConflictReason(
       Optional<Identity> namesakeAfterIncident, Optional<Identity> namesake) {
     if (namesake.isEmpty()) {
@@ -246,14 +255,14 @@ public final class IdentityMerge {
     survivingLinkedIds.removeIf(other -> draft.now.get(other).isEmpty());
     // Going back to the state after the incident would lose an MFA secret that was generated since.
     boolean hasNewMfaSecret = now.hasMfaSecretsMissingFrom(after);
-    return !after
-            .withMemberIds(List.of())
-            .withParentIds(List.of())
-            .compareWithLater(now.withMemberIds(List.of()).withParentIds(List.of()))
-            .nonCredentialChanges()
-            .isEmpty()
+    ItemComparison comparison = withoutLinks(after).compareWithLater(withoutLinks(now));
+    return !comparison.nonCredentialChanges().isEmpty()
         || hasNewMfaSecret
         || !survivingLinkedIds.equals(linkedIds(draft.now, now));
+  }
+
+  private static Identity withoutLinks(Identity identity) {
+    return identity.withMemberIds(List.of()).withParentIds(List.of());
   }
 
   private static Set<String> linkedIds(IdentityStore store, Identity identity) {
@@ -295,7 +304,7 @@ public final class IdentityMerge {
     } else {
       JsonObject settings = merged.settings();
       FieldRules.copyFields(NAME_AND_DISABLED_FIELDS, now.get().settings(), settings);
-      draft.put(merged.withSettings(settings, now.get()));
+      draft.put(merged.withSettings(settings, /* source= */ now.get()));
     }
     draft.reportUnreverted(
         merged.id(), MergeSkipReason.NAME_TAKEN, List.of(draft.currentPathOf(nameHolder.id())));

@@ -8,7 +8,7 @@ import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
  * A change between two snapshots, with the identifiers needed to find its item in other snapshots.
  *
  * @param parsedKey the item's main storage record, from the first snapshot if that has the item
- * @param ids the item's IDs. An item that was deleted and created again can have two
+ * @param ids the item's IDs, which can be storage keys. A recreated item can have two
  * @param paths the item's Vault paths in both snapshots, including the namespace. For a mount's
  *     tuning settings, also the mount's path
  */

@@ -15,8 +15,9 @@ import vaultsnapshot.recovery.snapshot.items.ItemComparison;
 import vaultsnapshot.recovery.snapshot.items.ItemPart;
 
 /**
- * The parts of an item that its main storage record holds in the first ({@code partBefore}) and the
- * second snapshot ({@code partAfter}). Both are empty if only the item's other records differ.
+ * An item that differs between two snapshots. {@link ItemChangeCollector} sets what its main
+ * storage record holds in the first ({@code partBefore}) and the second ({@code partAfter}). Both
+ * are empty if only its other records differ, and {@link #kind} is then meaningless.
  */
 final class DifferingItem {
   private final ItemPart firstSeenPart;
@@ -100,11 +101,12 @@ final class DifferingItem {
           : ItemComparison.earlierToLater(partBefore.get(), partAfter.get());
     }
     if (!hasDefaults()) {
-      return new ItemComparison(List.of(), false);
+      return new ItemComparison(List.of(), /* isRecreated= */ false);
     }
     JsonObject oldFields = partBefore.map(ItemPart::fields).orElse(Json.of());
     JsonObject newFields = partAfter.map(ItemPart::fields).orElse(Json.of());
     return new ItemComparison(
-        identifyingPart().type().fieldRules().changesBetween(oldFields, newFields), false);
+        identifyingPart().type().fieldRules().changesBetween(oldFields, newFields),
+        /* isRecreated= */ false);
   }
 }

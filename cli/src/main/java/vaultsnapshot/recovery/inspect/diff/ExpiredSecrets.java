@@ -25,9 +25,6 @@ final class ExpiredSecrets {
   private final DiffScope scope;
   private final List<String> metadataPrefixes = new ArrayList<>();
 
-  /** The first snapshot's metadata of the secrets that were due to expire, by storage key. */
-  private final Map<String, byte[]> expiringMetadata = new ConcurrentHashMap<>();
-
   ExpiredSecrets(SnapshotCursor before, SnapshotCursor after, DiffScope scope) throws IOException {
     this.before = before;
     this.after = after;
@@ -35,6 +32,7 @@ final class ExpiredSecrets {
     SnapshotMounts mounts = new SnapshotMounts(before.snapshot);
     for (NamespacedMount engine : mounts.all()) {
       String prefix = mounts.storagePrefixOf(engine);
+      // The engine must still exist, and may have been moved into or out of the scope.
       if (after.keyParser.hasUserMount(prefix)
           && (scope.overlaps(engine.pathText())
               || scope.overlaps(after.keyParser.parse(prefix).mountPath()))) {
@@ -46,13 +44,14 @@ final class ExpiredSecrets {
   }
 
   /**
-   * Finds the KV secrets in the first snapshot that were due to expire by {@code cutoff}. If there
-   * may be any, that requires decrypting all KV metadata.
+   * Returns the first snapshot's metadata of the secrets that were due to expire, by storage key.
+   * If there may be any, that requires decrypting all KV metadata.
    */
-  void collectExpiringBy(Instant cutoff) throws IOException {
+  private Map<String, byte[]> readExpiringBy(Instant cutoff) throws IOException {
     if (!before.snapshot.deletionTimes().mayHaveAnyBetween(before.takenAt, cutoff)) {
-      return;
+      return Map.of();
     }
+    Map<String, byte[]> expiringMetadata = new ConcurrentHashMap<>();
     before.snapshot.scanInParallel(
         metadataPrefixes,
         (key, content) -> {
@@ -62,13 +61,15 @@ final class ExpiredSecrets {
             expiringMetadata.put(key, metadata);
           }
         });
+    return expiringMetadata;
   }
 
   /**
    * Returns the KV secrets that were due to expire and whose metadata is the same in both
    * snapshots. Secrets whose metadata has changed are reported by {@code SnapshotComparer} instead.
    */
-  List<ChangedItem> findExpiredUnchanged() throws IOException {
+  List<ChangedItem> findExpiredBy(Instant cutoff) throws IOException {
+    Map<String, byte[]> expiringMetadata = readExpiringBy(cutoff);
     List<ChangedItem> expiredSecrets = new ArrayList<>();
     after.snapshot.scan(
         expiringMetadata.keySet(),

@@ -104,10 +104,11 @@ final class ItemChangeCollector {
     versions.put(parsedKey.storageKey(), new Version(parsedKey, kind));
   }
 
-  /** Counts a record of a mount that only one snapshot has. */
+  /** Counts a record of an added or deleted mount, if it is an item that users know. */
   void countMountEntry(ParsedStorageKey parsedKey) {
-    long count = parsedKey.type().form().isUserItem() ? 1 : 0;
-    entryCountsByMount.merge(parsedKey.mountStoragePrefix(), count, Long::sum);
+    if (parsedKey.type().form().isUserItem()) {
+      entryCountsByMount.merge(parsedKey.mountStoragePrefix(), 1L, Long::sum);
+    }
   }
 
   /**
@@ -115,7 +116,8 @@ final class ItemChangeCollector {
    * this once, after all records were added.
    */
   long emitChanges(DiffScope scope, Consumer<ChangedItem> receiver) throws IOException {
-    // Complete the items first, because the description needs their final parts.
+    // Complete the items before describing them. Only the pairing has a fixed place among these
+    // steps: member names can be found only once a recreated group has both of its parts.
     Map<String, String> salts = readSalts();
     pairNamesakes();
     Set<String> reusedMountPaths = findReusedMountPaths();
@@ -278,7 +280,8 @@ final class ItemChangeCollector {
         part -> {
           if (memberIds.contains(part.id())) {
             Json.text(part.fields(), "name").ifPresent(name -> identityNames.put(part.id(), name));
-          } else if (part.secretIdPrefix().filter(prefixesWithoutRole::remove).isPresent()) {
+          } else if (part.secretIdPrefix().filter(prefixesWithoutRole::contains).isPresent()) {
+            prefixesWithoutRole.remove(part.secretIdPrefix().orElseThrow());
             // The role is the same in both snapshots, but is listed for its destroyed secret IDs.
             keepFromFirst(part);
             keepFromSecond(part);

@@ -39,7 +39,8 @@ record ItemDescriber(
     if (!part.isMainRecord()) {
       // Only a secondary record of the item changed, such as the older versions of a transit key.
       FieldChange secondaryRecordChange =
-          FieldChange.of(part.parsedKey().relativeKey().replaceFirst("(?s)/.*", ""), true);
+          FieldChange.of(
+              part.parsedKey().relativeKey().replaceFirst("(?s)/.*", ""), /* credential= */ true);
       return Optional.of(Change.of(Kind.CHANGED, path, Subject.ITEM, secondaryRecordChange));
     }
     Kind kind = item.kind();
@@ -93,8 +94,8 @@ record ItemDescriber(
 
   private List<FieldChange> listedFields(ItemPart part, Kind kind, ItemComparison comparison) {
     if (isRevocation(part) && kind != Kind.CHANGED) {
-      return List.of(
-          FieldChange.of(kind == Kind.ADDED ? "revoked" : "no longer listed as revoked", false));
+      String label = kind == Kind.ADDED ? "revoked" : "no longer listed as revoked";
+      return List.of(FieldChange.of(label, /* credential= */ false));
     }
     return comparison.fieldChanges().stream().map(this::withNames).toList();
   }
@@ -125,8 +126,8 @@ record ItemDescriber(
           item.presentMainParts()
               .flatMap(part -> Json.text(part.fields(), ItemPart.CONTENT_HASH_FIELD).stream())
               .anyMatch(hash -> hash.equals(upgradedHash));
-      return new ItemComparison(
-          isSame ? List.of() : List.of(FieldChange.of(ItemPart.CONTENT_HASH_FIELD, false)), false);
+      FieldChange value = FieldChange.of(ItemPart.CONTENT_HASH_FIELD, /* credential= */ false);
+      return new ItemComparison(isSame ? List.of() : List.of(value), /* isRecreated= */ false);
     }
     return item.compareFields(before, after);
   }

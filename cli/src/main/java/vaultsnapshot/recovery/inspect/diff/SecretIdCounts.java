@@ -12,7 +12,8 @@ import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 
 /**
  * Counts the AppRole secret IDs that differ between two snapshots. A secret ID's record doesn't
- * name its role, so a role is identified by the storage prefix of its secret IDs.
+ * name its role, so a role is identified by the storage prefix of its secret IDs. The results are
+ * complete only after the comparison has passed all records.
  */
 final class SecretIdCounts {
   private final SnapshotCursor before;
@@ -31,34 +32,27 @@ final class SecretIdCounts {
     prefixesOfChangedRoles.add(secretIdPrefix);
   }
 
-  /**
-   * Counts an AppRole secret ID that only one snapshot has. A role's storage record sorts before
-   * its secret IDs, so it is already known whether the role has changed.
-   *
-   * @param side the snapshot that has the secret ID
-   * @return true if someone destroyed the secret ID; false if it is new, or may have expired or
-   *     been used up, which is routine
-   */
-  boolean countAndCheckDestroyed(ParsedStorageKey parsedKey, SnapshotCursor side)
-      throws IOException {
+  /** Returns false if a deleted secret ID may have expired or been used up, which is routine. */
+  boolean wasDestroyed(ParsedStorageKey deletedKey) throws IOException {
+    // Add a second, because the snapshot's time is rounded to seconds. A secret ID that expired
+    // within that second must not count as destroyed.
+    Instant latestTime = after.takenAt.plusSeconds(1);
+    return before.readParts(deletedKey).getFirst().isSecretIdSurelyValidAt(latestTime);
+  }
+
+  /** Counts an added or deleted secret ID. Its role sorts before it, and so is already known. */
+  void count(ParsedStorageKey parsedKey, boolean wasDestroyed) {
     String prefix = parsedKey.secretIdPrefix();
     boolean hasRoleChanged = prefixesOfChangedRoles.contains(prefix);
     if (hasRoleChanged) {
       addedOrDeletedCounts.merge(prefix, 1L, Long::sum);
     }
-    // Add a second, because the snapshot's time is rounded to seconds. A secret ID that expired
-    // within that second must not count as destroyed.
-    Instant latestTimeOfAfter = after.takenAt.plusSeconds(1);
-    boolean wasDestroyed =
-        side.equals(before)
-            && before.readParts(parsedKey).getFirst().isSecretIdSurelyValidAt(latestTimeOfAfter);
     if (wasDestroyed) {
       destroyedCounts.merge(prefix, 1L, Long::sum);
       if (!hasRoleChanged) {
         rolePrefixesToSearch.add(parsedKey.mountStoragePrefix() + "role/");
       }
     }
-    return wasDestroyed;
   }
 
   /** Returns the prefixes of the destroyed secret IDs whose roles aren't among the changed ones. */
@@ -68,7 +62,7 @@ final class SecretIdCounts {
     return prefixes;
   }
 
-  /** Returns the storage prefixes that hold the roles of {@link #prefixesWithoutRole}. */
+  /** Returns where the caller must look for the unchanged roles of {@link #prefixesWithoutRole}. */
   Set<String> rolePrefixesToSearch() {
     return rolePrefixesToSearch;
   }

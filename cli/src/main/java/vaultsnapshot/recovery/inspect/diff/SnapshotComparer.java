@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.cluster.ClientPause;
+import vaultsnapshot.recovery.inspect.diff.Change.Kind;
 import vaultsnapshot.recovery.snapshot.damage.KnownDamage;
 import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
@@ -24,7 +25,7 @@ import vaultsnapshot.recovery.snapshot.items.ParsedStorageKey;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.storage.Keyring;
 
-/** Reads two snapshots side by side, and classifies each record that differs. */
+/** Classifies each record that differs in two snapshots. Call {@link #run}, then build the diff. */
 final class SnapshotComparer {
   static final String SECRET_IDS_CATEGORY = "secret IDs";
   private static final String QUOTAS_PREFIX = "sys/quotas/";
@@ -64,7 +65,8 @@ final class SnapshotComparer {
       if (areIdentical) {
         before.reader.archive().skipIdenticalEntries(after.reader.archive());
       } else {
-        compare(side, order == 0);
+        Kind addedOrDeleted = order > 0 ? Kind.ADDED : Kind.DELETED;
+        compare(side, order == 0 ? Kind.CHANGED : addedOrDeleted);
       }
       side.advance();
       if (order == 0) {
@@ -74,42 +76,48 @@ final class SnapshotComparer {
   }
 
   /**
-   * Handles a storage record whose stored bytes differ, or that only one snapshot has.
+   * Classifies a record that differs. The first matching rule wins, and those that need no
+   * decryption come first.
    *
    * @param side the snapshot that has the record; the first snapshot if both do
    */
-  private void compare(SnapshotCursor side, boolean inBoth) throws IOException {
+  private void compare(SnapshotCursor side, Kind kind) throws IOException {
     ParsedStorageKey parsedKey = side.parsedKey();
     RecordFormat form = parsedKey.type().form();
-    SnapshotCursor otherSide = side.equals(before) ? after : before;
-    if (side.equals(after)) {
+    boolean inBoth = kind == Kind.CHANGED;
+    if (kind == Kind.ADDED) {
       newTokenCount += parsedKey.isToken() ? 1 : 0;
       newSecretIdCount += form == RecordFormat.SECRET_ID ? 1 : 0;
     }
     // sys/quotas/config sorts before the quotas, so a pause is detected before they are compared.
     if (parsedKey.storageKey().equals(QUOTAS_PREFIX + "config")) {
-      wasPaused = isPaused(side) || (inBoth && isPaused(otherSide));
+      wasPaused = isPaused(side) || (inBoth && isPaused(after));
     }
+
     if (wasPaused && parsedKey.storageKey().startsWith(QUOTAS_PREFIX)) {
       countRoutineChange("rate limit quotas");
     } else if (form == RecordFormat.NOISE) {
       countRoutineChange(parsedKey.type().pathTemplate());
-    } else if (side.equals(before) && isCaBundleRenamedToBak(parsedKey)) {
+    } else if (kind != Kind.ADDED && isCaBundleRenamedToBak(parsedKey)) {
       countRoutineChange(ItemTable.BOOKKEEPING_CATEGORY);
     } else if (form == RecordFormat.LOCKED
         || (inBoth && after.parsedKey().type().form() == RecordFormat.LOCKED)) {
       lockedNamespaceCounts.merge(parsedKey.namespace(), 1L, Long::sum);
-    } else if (side.keyParser.hasUserMount(parsedKey.mountStoragePrefix())
-        && !otherSide.keyParser.hasUserMount(parsedKey.mountStoragePrefix())
-        && (scope.contains(parsedKey.mountPath()) || !scope.overlaps(parsedKey.mountPath()))) {
-      // Only one snapshot has this mount, which is reported as a single change. So only count its
-      // records, without decrypting or keeping them.
+    } else if (isListedAsWholeMount(parsedKey, side)) {
       itemCollector.countMountEntry(parsedKey);
     } else if (inBoth && Arrays.equals(before.readContent(), after.readContent())) {
       countRoutineChange(ItemChangeCollector.UNCHANGED_REWRITES);
     } else {
-      compareContent(parsedKey, side, inBoth);
+      compareContent(parsedKey, kind);
     }
+  }
+
+  /** An added or deleted mount is one change, unless the scope selects only a part of it. */
+  private boolean isListedAsWholeMount(ParsedStorageKey parsedKey, SnapshotCursor side) {
+    SnapshotCursor otherSide = side.equals(before) ? after : before;
+    return side.keyParser.hasUserMount(parsedKey.mountStoragePrefix())
+        && !otherSide.keyParser.hasUserMount(parsedKey.mountStoragePrefix())
+        && (scope.contains(parsedKey.mountPath()) || !scope.overlaps(parsedKey.mountPath()));
   }
 
   /**
@@ -130,36 +138,36 @@ final class SnapshotComparer {
         .isPresent();
   }
 
-  private void compareContent(ParsedStorageKey parsedKey, SnapshotCursor side, boolean inBoth)
-      throws IOException {
-    boolean isAdded = side.equals(after);
+  private void compareContent(ParsedStorageKey parsedKey, Kind kind) throws IOException {
     switch (parsedKey.type().form()) {
       case SEAL -> wasRekeyed = true;
       case CORE -> coreRecordNames.add(parsedKey.namespace() + parsedKey.relativeKey());
       case SECRET_ID_ACCESSOR -> countRoutineChange(SECRET_IDS_CATEGORY);
       case SECRET_ID -> {
-        if (inBoth || !secretIdCounts.countAndCheckDestroyed(parsedKey, side)) {
+        boolean wasDestroyed = kind == Kind.DELETED && secretIdCounts.wasDestroyed(parsedKey);
+        if (kind != Kind.CHANGED) {
+          secretIdCounts.count(parsedKey, wasDestroyed);
+        }
+        if (!wasDestroyed) {
           countRoutineChange(SECRET_IDS_CATEGORY);
         }
       }
-      case KV_VERSION -> {
-        Change.Kind addedOrDeletedKind = isAdded ? Change.Kind.ADDED : Change.Kind.DELETED;
-        itemCollector.addVersion(parsedKey, inBoth ? Change.Kind.CHANGED : addedOrDeletedKind);
-      }
+      case KV_VERSION -> itemCollector.addVersion(parsedKey, kind);
       case ENGINE_KEY -> {
-        if (isAdded) {
+        // A mount creates its salt or internal key once, so only a later change is listed.
+        if (kind == Kind.ADDED) {
           countRoutineChange(ItemTable.BOOKKEEPING_CATEGORY);
         } else {
-          ParsedStorageKey keyAsUnknownType = parsedKey.asUnknown();
+          ParsedStorageKey unknownKey = parsedKey.asUnknown();
           itemCollector.add(
-              before.readParts(keyAsUnknownType),
-              inBoth ? after.readParts(keyAsUnknownType) : List.of());
+              before.readParts(unknownKey),
+              kind == Kind.CHANGED ? after.readParts(unknownKey) : List.of());
         }
       }
       default ->
           itemCollector.add(
-              isAdded ? List.of() : before.readParts(parsedKey),
-              isAdded || inBoth ? after.readParts(after.parsedKey()) : List.of());
+              kind == Kind.ADDED ? List.of() : before.readParts(parsedKey),
+              kind == Kind.DELETED ? List.of() : after.readParts(after.parsedKey()));
     }
   }
 
@@ -184,18 +192,17 @@ final class SnapshotComparer {
       if (scope.overlaps(lockedNamespace.getKey())) {
         Change change =
             new Change(
-                Change.Kind.CHANGED,
+                Kind.CHANGED,
                 scope.relativize(lockedNamespace.getKey()),
                 Change.Subject.LOCKED_NAMESPACE,
                 List.of(),
-                Optional.of(lockedNamespace.getValue()),
-                Optional.empty(),
-                false,
-                Optional.empty());
-        changes.add(
-            ChangedItem.of(
-                change,
-                new ParsedStorageKey(ItemTable.UNKNOWN, "", lockedNamespace.getKey(), "", "")));
+                /* entries= */ Optional.of(lockedNamespace.getValue()),
+                /* secretIds= */ Optional.empty(),
+                /* createdAgain= */ false,
+                /* at= */ Optional.empty());
+        ParsedStorageKey pathOnly =
+            new ParsedStorageKey(ItemTable.UNKNOWN, "", lockedNamespace.getKey(), "", "");
+        changes.add(ChangedItem.of(change, pathOnly));
       } else {
         outOfScopeCount++;
       }
@@ -229,6 +236,7 @@ final class SnapshotComparer {
   /** Damaged records are hidden from the comparison, so their items would look added or deleted. */
   private void removeUnreadable(List<ChangedItem> changes, UnreadableItems unreadableItems)
       throws IOException {
+    // An item that is damaged in one snapshot gets its path from the other.
     KnownDamage damageBefore = KnownDamage.hiddenIn(before.snapshot);
     UnreadableItems unreadableByLaterPaths =
         new UnreadableItems(after.snapshot, List.of(damageBefore));

@@ -34,7 +34,7 @@ final class SnapshotCursor implements Closeable {
   }
 
   void advance() throws IOException {
-    hasRecord = reader.next("");
+    hasRecord = reader.next(/* prefix= */ "");
   }
 
   boolean hasRecord() {
@@ -52,7 +52,9 @@ final class SnapshotCursor implements Closeable {
     return keyParser.parse(reader.key());
   }
 
-  /** Returns the path that the other snapshot's item would have here, if this one has its mount. */
+  /**
+   * Translates the other snapshot's key and path to this snapshot, where the mount may have moved.
+   */
   Optional<String> correspondingPath(ParsedStorageKey parsedKey, String path) {
     return keyParser.hasUserMount(parsedKey.mountStoragePrefix())
             && path.startsWith(parsedKey.mountPath())

@@ -20,8 +20,9 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
 /**
- * Maps the storage entries of KV engines to the parent paths of their secrets. Entries must arrive
- * in the order of their storage keys.
+ * Maps the storage entries of KV engines to the parent paths of their secrets. Add all engines,
+ * then visit the entries in storage key order: a KV v2 version's key has only a hash, which is
+ * resolved through the metadata that sorts before it.
  */
 final class KvPathPrefixes {
   /** The KV engines, by storage prefix. */
@@ -123,15 +124,14 @@ final class KvPathPrefixes {
   }
 
   /**
-   * Finds the parent path of a KV v2 version's secret by the first 64 bits of the hash in the
-   * version's storage key. That key has a slash after the hash's first three hex digits.
+   * Finds a version by the first 16 hex digits of its hash, which its key has as {@code abc/d...}.
    */
   private Optional<KvPathPrefix> prefixOfVersion(String key, int hashStart) throws IOException {
     long hash;
     try {
-      hash =
-          HexFormat.fromHexDigitsToLong(key, hashStart, hashStart + 3) << 52
-              | HexFormat.fromHexDigitsToLong(key, hashStart + 4, hashStart + 17);
+      long firstThreeDigits = HexFormat.fromHexDigitsToLong(key, hashStart, hashStart + 3);
+      long nextThirteenDigits = HexFormat.fromHexDigitsToLong(key, hashStart + 4, hashStart + 17);
+      hash = firstThreeDigits << (13 * 4) | nextThirteenDigits;
     } catch (IllegalArgumentException | IndexOutOfBoundsException malformedHash) {
       return Optional.empty();
     }

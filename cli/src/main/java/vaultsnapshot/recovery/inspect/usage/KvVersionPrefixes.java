@@ -80,6 +80,7 @@ final class KvVersionPrefixes {
     unsortedVersions.clear();
   }
 
+  /** Reads a batch's next version, and queues the batch again unless it had none left. */
   private void advance(Batch batch) throws IOException {
     if (batch.unreadCount > 0) {
       batch.unreadCount--;

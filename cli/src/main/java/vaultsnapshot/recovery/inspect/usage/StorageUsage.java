@@ -86,10 +86,10 @@ public final class StorageUsage {
   private StorageUsage addAllEntries(SealedSnapshot.Archive archive, KvPathPrefixes kvPrefixes)
       throws IOException {
     try (EntryReader reader = new EntryReader(archive.open())) {
-      while (reader.next("")) {
+      while (reader.next(/* prefix= */ "")) {
         String key = reader.key();
         int bytes = reader.serializedEntry().length;
-        add(key, bytes);
+        add(key, bytes); // Also sets currentMountPrefix.
         kvPrefixes
             .visitEntry(currentMountPrefix, key, reader)
             .ifPresent(prefix -> getOrCreateSum(kvPaths, prefix).add(bytes));
@@ -105,6 +105,7 @@ public final class StorageUsage {
       return;
     }
     currentMountPrefix = "";
+    // For example, namespaces/ID/logical/UUID/NAME or sys/expire/id/PATH/ID.
     int namespaceEnd =
         key.startsWith(NAMESPACES_PREFIX) ? key.indexOf('/', NAMESPACES_PREFIX.length()) + 1 : 0;
     String namespace =

@@ -73,9 +73,7 @@ final class ExpiredSecretsIT {
         SnapshotCursor after = new SnapshotCursor(second)) {
       ExpiredSecrets expired = new ExpiredSecrets(before, after, new DiffScope("", path));
 
-      expired.collectExpiringBy(before.takenAt.plus(Duration.ofDays(1)));
-
-      assertThat(expired.findExpiredUnchanged())
+      assertThat(expired.findExpiredBy(before.takenAt.plus(Duration.ofDays(1))))
           .map(item -> item.change().path())
           .containsExactlyInAnyOrder(expected.split(" "));
     }

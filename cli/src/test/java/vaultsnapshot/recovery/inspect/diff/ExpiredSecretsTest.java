@@ -145,8 +145,7 @@ final class ExpiredSecretsTest {
     try (SnapshotCursor before = new SnapshotCursor(snapshot);
         SnapshotCursor after = new SnapshotCursor(snapshot)) {
       ExpiredSecrets expired = new ExpiredSecrets(before, after, new DiffScope("", "secret/"));
-      expired.collectExpiringBy(until);
-      return expired.findExpiredUnchanged().stream()
+      return expired.findExpiredBy(until).stream()
           .map(item -> item.change().path().substring("secret/".length()))
           .toList();
     }
