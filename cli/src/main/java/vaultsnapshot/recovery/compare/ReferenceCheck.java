@@ -28,7 +28,6 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * references, and the {@link ItemDependencies} that stay missing.
  */
 public final class ReferenceCheck {
-
   private final Function<String, Optional<IdOwner>> oldOwnerLookup;
   private final ItemIdLookup clusterIds;
 
@@ -53,7 +52,6 @@ public final class ReferenceCheck {
       Map<String, ReferenceChange> changes,
       Function<String, Optional<IdOwner>> oldOwnerLookup,
       ItemIdLookup clusterIds) {
-
     this.oldOwnerLookup = oldOwnerLookup;
     this.clusterIds = clusterIds;
 

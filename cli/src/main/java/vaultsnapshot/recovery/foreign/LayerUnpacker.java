@@ -104,9 +104,7 @@ record LayerUnpacker(String newDirectory) {
     }
   }
 
-  /**
-   * Returns whether the cause is an interruption or the source, such as S3, and not the content.
-   */
+  /** Returns whether the cause is an interruption or the source, such as S3, not the content. */
   private static boolean isSourceFailure(IOException failure) {
     return failure instanceof InterruptedIOException
         || failure instanceof ClosedChannelException

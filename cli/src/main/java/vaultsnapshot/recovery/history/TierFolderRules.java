@@ -26,9 +26,7 @@ public final class TierFolderRules {
     this.conflict = conflict;
   }
 
-  /**
-   * Returns the evidence, if any, that the file's tier folders hold another cluster's snapshots.
-   */
+  /** For a file in a tier folder, returns any evidence that it may be from another cluster. */
   public Optional<TierFolderConflict> conflictAffecting(HistoryFile file) {
     return file.isInTierFolder() ? conflict : Optional.empty();
   }

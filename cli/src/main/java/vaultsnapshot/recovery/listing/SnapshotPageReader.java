@@ -90,9 +90,7 @@ public record SnapshotPageReader(
         failureOfNewest);
   }
 
-  /**
-   * Doesn't search for {@code pageStart} itself, which may have expired since the previous page.
-   */
+  /** Doesn't look for {@code pageStart} itself, which may have expired since the last page. */
   private static List<ListedSnapshot> startingAt(
       SnapshotName pageStart, List<ListedSnapshot> newestFirst) {
     return newestFirst.stream()

@@ -39,9 +39,7 @@ final class AliasMerge {
   private final Map<String, OwnedAlias> afterById;
   private final Map<String, OwnedAlias> nowById;
 
-  /**
-   * Each auth method is from the first state that has it: before the incident, after it, or now.
-   */
+  /** Each is taken from the first state that has it: before the incident, after it, or now. */
   private final Map<String, MountState> authMethodsByAccessor = new HashMap<>();
 
   /** The IDs of the aliases that the incident added and that the merge removes. */
@@ -383,9 +381,8 @@ final class AliasMerge {
     if (draft.before.get(owner).isPresent()) {
       return true;
     }
-    // The owner is new. If a login created it, somebody has touched it since, for example to
-    // disable
-    // it. Removing the alias would then let the user log in again.
+    // The owner is new. If a login created it, somebody has changed it since, and may have
+    // disabled it. Removing the alias would then let the user log in again.
     return !Identity.isGeneratedName(rival.owner().name())
         && !IdentityMerge.isEditedLater(draft, owner);
   }

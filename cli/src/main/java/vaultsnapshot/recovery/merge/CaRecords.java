@@ -43,9 +43,7 @@ public final class CaRecords {
         && item.parsedKey().relativeKey().startsWith("config/issuer/");
   }
 
-  /**
-   * Returns the mount and the certificate or key, which stay the same if a reimport changes IDs.
-   */
+  /** Returns the mount plus the certificate or key, which a reimport with a new ID keeps. */
   public static Optional<String> certificateOrKeyOf(StoredItem item) {
     if (!item.parsedKey().type().holdsKeyMaterial()
         || !item.parsedKey().type().form().isStoredById()) {

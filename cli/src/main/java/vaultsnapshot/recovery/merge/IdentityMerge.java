@@ -225,7 +225,7 @@ public final class IdentityMerge {
     draft.revertMfaSecrets(old.id());
   }
 
-  /** Only the replacement that the incident created gives way, unless it was edited or deleted. */
+  /** A same-named identity is replaced only if the incident created it, and it is unedited. */
   private Optional<MergeSkipReason> findConflictReason(
       Optional<Identity> namesakeAfterIncident, Optional<Identity> namesake) {
     if (namesake.isEmpty()) {

@@ -67,9 +67,7 @@ final class SecretIdCounts {
     return rolePrefixesToSearch;
   }
 
-  /**
-   * Counts the secret IDs that were added or deleted with a role, or destroyed in one that stays.
-   */
+  /** Counts the secret IDs added or deleted with a role, or destroyed in a role that stays. */
   Optional<Long> countFor(DifferingItem role) {
     Map<String, Long> counts = role.kind() == Kind.CHANGED ? destroyedCounts : addedOrDeletedCounts;
     return role.presentMainParts()

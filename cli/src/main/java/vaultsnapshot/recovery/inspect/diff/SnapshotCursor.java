@@ -52,9 +52,7 @@ final class SnapshotCursor implements Closeable {
     return keyParser.parse(reader.key());
   }
 
-  /**
-   * Translates the other snapshot's key and path to this snapshot, where the mount may have moved.
-   */
+  /** Returns the path that the other snapshot's item has here, where its mount may have moved. */
   Optional<String> correspondingPath(ParsedStorageKey parsedKey, String path) {
     return keyParser.hasUserMount(parsedKey.mountStoragePrefix())
             && path.startsWith(parsedKey.mountPath())

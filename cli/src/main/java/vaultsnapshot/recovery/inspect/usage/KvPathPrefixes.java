@@ -123,9 +123,7 @@ final class KvPathPrefixes {
     return prefix;
   }
 
-  /**
-   * Finds a version by the first 16 hex digits of its hash, which its key has as {@code abc/d...}.
-   */
+  /** Uses the hash's first 16 hex digits. The storage key has a slash after the third. */
   private Optional<KvPathPrefix> prefixOfVersion(String key, int hashStart) throws IOException {
     long hash;
     try {

@@ -147,9 +147,7 @@ public final class StorageUsage {
     return sums.computeIfAbsent(name, _ -> new Sum());
   }
 
-  /**
-   * Returns the sizes of each mount, and of leases, tokens, policies and settings, largest first.
-   */
+  /** Returns the sizes of each mount, and of categories such as leases, largest first. */
   public List<Size> categories() {
     return sorted(categories);
   }
