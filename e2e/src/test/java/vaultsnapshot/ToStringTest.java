@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -196,6 +197,7 @@ final class ToStringTest {
       case "Task" -> (Task<String>) () -> CANARY;
       case "Receiver" -> (Receiver<String>) _ -> {};
       case "Predicate" -> Predicate.isEqual(0);
+      case "BiPredicate" -> (BiPredicate<String, String>) String::equals;
       case "Function", "UnaryOperator" -> UnaryOperator.identity();
       case "SortedMap" -> new TreeMap<>(Map.of("key", CANARY.getBytes(StandardCharsets.UTF_8)));
       case "Map" -> Collections.singletonMap("key", sample(arguments[1]));
