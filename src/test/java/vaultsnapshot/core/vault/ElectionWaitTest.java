@@ -47,6 +47,16 @@ final class ElectionWaitTest {
   }
 
   @Test
+  void standbyWithoutALeaderIsAskedOnceAndListedInTheError() {
+    node.asStandbyOf(stopped).answer(FORWARDED, FakeVault.redirect(307, stopped + FORWARDED));
+
+    assertThatThrownBy(client(node.address())::chooseAddress)
+        .hasMessageContaining(node.address() + " is unsealed, but reaches no leader");
+
+    assertThat(node.requests(FORWARDED)).hasSize(1);
+  }
+
+  @Test
   void balancerWithoutANodeIsAwaited() throws Exception {
     node.answer(FakeVault.HEALTH, LoopbackServer.text(503, "No server is available"));
     duringWait = node::asLeader;
