@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.InstantSource;
+import java.util.Optional;
 import software.amazon.awssdk.services.s3.S3Client;
 import vaultsnapshot.core.aws.AwsEndpoints;
 import vaultsnapshot.core.aws.NativeCrypto;
@@ -36,7 +37,7 @@ public final class AuditHandler implements RequestStreamHandler {
   private final StorageSettings settings = StorageSettings.read(environment);
   private final S3Client s3;
 
-  /** Creates the handler. Lambda calls this once per process. */
+  /** Lambda calls this once per process. */
   public AuditHandler() {
     NativeCrypto.install();
     RetentionDays.reportIfUnset(environment);
@@ -67,12 +68,9 @@ public final class AuditHandler implements RequestStreamHandler {
   private String run(AuditAction action, InvocationContext invocation)
       throws IOException, InterruptedException {
     Bucket bucket = new Bucket(s3, settings, invocation.deadlines().workDeadline());
-    Audit audit =
-        new Audit(
-            new SnapshotCatalog(bucket),
-            environment.text("REPLICA_BUCKET_ARN"),
-            invocation.log(),
-            InstantSource.system());
+    SnapshotCatalog catalog = new SnapshotCatalog(bucket);
+    Optional<String> replicaArn = environment.text("REPLICA_BUCKET_ARN");
+    Audit audit = new Audit(catalog, replicaArn, invocation.log(), InstantSource.system());
     return run(action, audit, /* storesRecord= */ !SamLocal.isLocalRun(environment), invocation);
   }
 

@@ -8,17 +8,13 @@ import java.time.Instant;
  * without running its finally blocks. So a backup stops up to 30 seconds earlier. It needs this
  * time to abort the upload, revoke the token and report the failure.
  *
- * @param workDeadline when to stop the backup or the audit
  * @param cleanUpDeadline when the clean-up must end, so that the failure can be reported
  */
 record InvocationDeadlines(Instant workDeadline, Instant cleanUpDeadline) {
   private static final Duration MAX_RESERVE = Duration.ofSeconds(30);
 
   /**
-   * Returns the deadlines for an invocation that has {@code remainingTime} left until Lambda's
-   * timeout.
-   *
-   * <p>The last quarter of that time, at most 30 s, is reserved. Three quarters of a full reserve
+   * Reserves the last quarter of the remaining time, at most 30 s. Three quarters of a full reserve
    * are enough to stop the transfer (5 s), abort the upload (5 s) and revoke the token (10 s). The
    * rest is for reporting the failure.
    */

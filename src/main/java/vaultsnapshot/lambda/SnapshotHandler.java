@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import software.amazon.awssdk.services.s3.S3Client;
 import vaultsnapshot.core.aws.AwsEndpoints;
@@ -60,7 +61,7 @@ public final class SnapshotHandler implements RequestStreamHandler {
       s3.thenApply(_ ->
           new SecretStore(SecretStore.newClient(secretId, endpoints.secretsManager()), secretId));
 
-  /** Creates the handler. Lambda calls this once per process. */
+  /** Lambda calls this once per process. */
   public SnapshotHandler() {
     NativeCrypto.install();
     SamLocal.addEnvFileHintIfInvalid(environment);
@@ -100,7 +101,6 @@ public final class SnapshotHandler implements RequestStreamHandler {
   }
 
   private RunDependencies dependencies(InvocationContext invocation) {
-    InstantSource clock = InstantSource.system();
     return new RunDependencies(
         settings,
         deadline -> secretStore.join().read(deadline),
@@ -109,7 +109,7 @@ public final class SnapshotHandler implements RequestStreamHandler {
         buffers,
         invocation.log(),
         ProgressListener.NONE,
-        clock,
+        InstantSource.system(),
         Thread::sleep,
         Path.of(System.getProperty("java.io.tmpdir")));
   }
@@ -124,14 +124,10 @@ public final class SnapshotHandler implements RequestStreamHandler {
             .run(request, deadlines.workDeadline(), deadlines.cleanUpDeadline());
     // Publish the metrics even if an earlier attempt at this event had already stored the snapshot.
     // That attempt may have failed before it published them.
-    invocation
-        .metrics()
-        .writeBackupStored(
-            receipt.clusterChange().isPresent(),
-            SizeDrop.readLargestPercent(
-                receipt,
-                dependencies.catalog().withDeadline(deadlines.cleanUpDeadline()),
-                invocation.log()));
+    SnapshotCatalog catalog = dependencies.catalog().withDeadline(deadlines.cleanUpDeadline());
+    Optional<Long> sizeDropPercent =
+        SizeDrop.readLargestPercent(receipt, catalog, invocation.log());
+    invocation.metrics().writeBackupStored(receipt.clusterChange().isPresent(), sizeDropPercent);
     invocation.logEnd(
         field("status", receipt.status().label()),
         field("key", receipt.object().key()),

@@ -19,12 +19,10 @@ import vaultsnapshot.core.vault.login.VaultToken;
 /** Sends requests with one token to the active node. They time out at the client's deadline. */
 public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token) {
 
-  /** Returns the same session with another deadline. */
   public VaultSession withDeadline(Instant deadline) {
     return new VaultSession(vault.withDeadline(deadline), node, token);
   }
 
-  /** Returns the same session with a deadline that is this long from now. */
   public VaultSession withTimeout(Duration timeout) {
     return withDeadline(Instant.now().plus(timeout));
   }
@@ -33,10 +31,6 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     return new VaultSession(vault.withRateLimitWait(wait), node, token);
   }
 
-  /**
-   * Returns a copy of this session that sends its requests to {@code activeNode}, for use after the
-   * active node has changed.
-   */
   public VaultSession withNode(ActiveNode activeNode) {
     return new VaultSession(vault, activeNode, token);
   }
@@ -56,18 +50,12 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     return capabilities;
   }
 
-  /** Returns whether the token has a capability, such as {@code update}, on this path. */
   public boolean hasCapability(String capability, String path)
       throws VaultException, InterruptedException {
     return !Collections.disjoint(readCapabilities(path), List.of("root", capability));
   }
 
-  /**
-   * Requests a snapshot and waits for the response headers. This takes minutes if the database is
-   * large.
-   *
-   * @return the download, which you must close
-   */
+  /** Returns a download, which you must close. This takes minutes if the database is large. */
   public SnapshotDownload startDownload() throws VaultException, InterruptedException {
     VaultRequest request = request(VaultOperation.SNAPSHOT);
     RequestSender sender = vault.sender();
@@ -76,10 +64,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
         node.address(), request, response -> new SnapshotDownload(response, stallTimeout));
   }
 
-  /**
-   * Looks up the token's expiry and use limit. If the token has a use limit, this request consumes
-   * one use.
-   */
+  /** If the token has a use limit, this request consumes one use. */
   public TokenStatus lookUpToken() throws VaultException, InterruptedException {
     return TokenStatus.fromJson(send(VaultOperation.LOOK_UP_TOKEN).requireData());
   }
@@ -114,8 +99,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
             "The token comes from the Secrets Manager secret. Every backup reuses the token, so the function doesn't revoke it.");
       }
     } catch (VaultException lookupFailure) {
-      // Try the renewal anyway, because the token's policy may allow renew-self but not
-      // lookup-self.
+      // Renew anyway, because the token's policy may allow renew-self but not lookup-self.
     }
     try {
       send(VaultOperation.RENEW).requireSuccess();
@@ -141,8 +125,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
             ? withNode(activeNode).revokeAtNode()
             : result;
       } catch (VaultException noActiveNode) {
-        // No active node was found. Report the first attempt's result, which says why the
-        // revocation failed.
+        // Report the first attempt's result, which says why the revocation failed.
       }
     }
     return result;

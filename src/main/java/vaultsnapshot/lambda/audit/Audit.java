@@ -40,16 +40,12 @@ import vaultsnapshot.lambda.check.SetupReport;
  */
 public final class Audit {
   /**
-   * The age at which an incomplete multipart upload is reported. The lifecycle rule aborts such
-   * uploads after one day, but S3 can take weeks to apply it. {@link BucketCheck} reports a missing
-   * rule.
+   * The lifecycle rule aborts incomplete uploads after one day, but S3 can take weeks to apply it.
+   * {@link BucketCheck} reports a missing rule.
    */
   private static final Duration MAX_UPLOAD_AGE = Duration.ofDays(30);
 
-  /**
-   * How long before the deadline the audit stops reading snapshots, so that it has time to store
-   * its record.
-   */
+  /** The audit stops reading snapshots this long before its deadline. */
   private static final Duration TIME_TO_STORE_RECORD = Duration.ofSeconds(10);
 
   private static final String REPLICATION_SUBJECT = "replica";
@@ -65,10 +61,8 @@ public final class Audit {
   private Optional<ReplicationStatus> replication = Optional.empty();
 
   /**
-   * Creates an audit, to be run once. It ends by the catalog's deadline.
-   *
-   * @param replicaArn the ARN of the bucket to which S3 should replicate the snapshots; empty
-   *     without replication
+   * Creates an audit, to be run once, which ends by the catalog's deadline. {@code replicaArn} is
+   * the bucket to which S3 should replicate the snapshots, if any.
    */
   public Audit(SnapshotCatalog catalog, Optional<String> replicaArn, Log log, InstantSource clock) {
     this.replicaArn = replicaArn;
@@ -82,29 +76,18 @@ public final class Audit {
   /**
    * Returns the age of the newest scheduled snapshot. Manual snapshots are ignored, because they
    * don't show that the schedule works.
-   *
-   * @throws IOException if the bucket couldn't be listed
    */
   public SnapshotAge readAge() throws IOException, InterruptedException {
-    Optional<SnapshotName> newestName =
-        catalog.readListing().scheduledOrElseManual().stream()
-            .map(ListedSnapshot::name)
-            .findFirst();
-    return new SnapshotAge(
-        settings.cluster(),
-        newestName.isPresent()
-            ? Optional.of(
-                new SnapshotAge.Newest(
-                    newestName.get().key(), catalog.readTakenAt(newestName.get())))
-            : Optional.empty(),
-        now());
+    List<ListedSnapshot> snapshots = catalog.readListing().scheduledOrElseManual();
+    if (snapshots.isEmpty()) {
+      return new SnapshotAge(settings.cluster(), /* newest= */ Optional.empty(), now());
+    }
+    SnapshotName name = snapshots.getFirst().name();
+    SnapshotAge.Newest newest = new SnapshotAge.Newest(name.key(), catalog.readTakenAt(name));
+    return new SnapshotAge(settings.cluster(), Optional.of(newest), now());
   }
 
-  /**
-   * Runs all checks. Reads some snapshots back and verifies them, as long as there is time.
-   *
-   * @throws IOException if the bucket couldn't be listed
-   */
+  /** Runs all checks. Throws if the bucket can't be listed. */
   public AuditReport run() throws IOException, InterruptedException {
     return run(true);
   }
@@ -344,9 +327,7 @@ public final class Audit {
     return auditedSnapshots;
   }
 
-  /**
-   * Checks that a spare key fits the newest seal that any audit has read, and returns that seal.
-   */
+  /** Checks that a spare key fits the newest seal that any audit has read, and returns it. */
   private Optional<SealFingerprint> checkSeal(
       SnapshotListing listing, ReadBackCheck readBack, SpareKeyCheck spareKeyCheck) {
     Optional<SealFingerprint> seal =
@@ -375,10 +356,7 @@ public final class Audit {
         .toList();
   }
 
-  /**
-   * Reports the defect that the snapshot's last verification found, if any. Every audit reports it
-   * again, until the snapshot is gone or a later verification passes.
-   */
+  /** Every audit reports a defect again, until the snapshot is gone or passes a later read. */
   private void reportDefectIfAny(AuditedSnapshot snapshot) {
     if (snapshot.defect().orElse("").startsWith(ReadBackCheck.TOO_LARGE_PREFIX)) {
       problems.add(
@@ -393,9 +371,8 @@ public final class Audit {
   }
 
   /**
-   * Reports and returns the content of the newest snapshot that this version doesn't recognize. The
-   * problem's subject is the cluster's S3 prefix, because with the snapshot's S3 key as its
-   * subject, it would count as a new problem every day.
+   * Reports and returns the newest snapshot's unrecognized content. The subject is the cluster's S3
+   * prefix, because with the snapshot's key, the problem would count as new every day.
    */
   private List<String> checkUnknownContent(SnapshotListing listing, ReadBackCheck readBack) {
     List<String> unknownContent =

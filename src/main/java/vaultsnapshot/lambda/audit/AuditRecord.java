@@ -75,37 +75,25 @@ record AuditRecord(
       Optional<String> defect) {
 
     /**
-     * Returns the audit record's entry for a snapshot in the bucket.
-     *
-     * @param previousEntry the snapshot's entry in the previous audit's record. If the S3 object
-     *     was replaced since, the new entry counts as last verified in 1970, so that the snapshot
-     *     is read soon
+     * Returns the previous entry, or a new one. If the S3 object was replaced, the new entry counts
+     * as last verified in 1970, so that the snapshot is read soon.
      */
     static AuditedSnapshot of(ListedSnapshot listed, Optional<AuditedSnapshot> previousEntry) {
+      Optional<Instant> verifiedAt = previousEntry.map(_ -> Instant.EPOCH);
       return previousEntry
           .filter(entry -> entry.storedAt().equals(listed.storedAt()))
-          .orElseGet(() ->
-              new AuditedSnapshot(
-                  listed.name().key(),
-                  listed.storedAt(),
-                  previousEntry.map(_ -> Instant.EPOCH),
-                  Optional.empty(),
-                  Optional.empty(),
-                  Optional.empty()));
+          .orElseGet(() -> unread(listed.name().key(), listed.storedAt(), verifiedAt));
     }
 
-    /**
-     * Returns the audit record's entry for a snapshot that is missing from the bucket, but whose
-     * receipt or delete marker still exists.
-     */
+    /** Only a receipt or delete marker is left, so the scheduled time replaces the upload's. */
     static AuditedSnapshot ofMissing(SnapshotName name) {
+      return unread(name.key(), name.scheduledAt(), /* verifiedAt= */ Optional.empty());
+    }
+
+    private static AuditedSnapshot unread(
+        String key, Instant storedAt, Optional<Instant> verifiedAt) {
       return new AuditedSnapshot(
-          name.key(),
-          name.scheduledAt(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty());
+          key, storedAt, verifiedAt, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** Returns a listing entry with only the fields that {@link Retention} needs. */

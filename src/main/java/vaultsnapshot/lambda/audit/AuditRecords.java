@@ -17,9 +17,8 @@ import vaultsnapshot.core.errors.ExplainedException;
  */
 record AuditRecords(SnapshotCatalog catalog, SnapshotListing listing) {
   /**
-   * How long audits keep trying to read an unreadable previous record before they start a new
-   * history without it. By then, S3 may have permanently erased the deleted snapshots that the
-   * record could reveal.
+   * How long audits retry an unreadable record before they start a new history without it. By then,
+   * S3 may have permanently erased the deleted snapshots that the record could reveal.
    */
   private static final Duration MAX_RETRY_PERIOD = Duration.ofDays(7);
 
@@ -68,9 +67,8 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing listing) {
   }
 
   /**
-   * Returns whether all audit records were deleted, as happens when the cluster's whole S3 prefix
-   * is deleted. S3 then still has a delete marker for the object at {@code markerKey()}, which
-   * tells this apart from a first audit.
+   * If the cluster's whole S3 prefix is deleted, S3 still has a delete marker for the object at
+   * {@link #markerKey}, which tells this apart from a first audit.
    */
   private boolean wasPrefixDeleted() throws IOException, InterruptedException {
     return recordKeys().isEmpty() && catalog.bucket().isDeleted(markerKey());

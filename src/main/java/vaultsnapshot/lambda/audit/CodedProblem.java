@@ -13,9 +13,7 @@ import java.util.Set;
  *     keys of the deleted snapshots
  */
 record CodedProblem(String code, String subject, List<String> facts) {
-  /**
-   * Returns whether {@code laterProblem} is the same problem, or what remains after a partial fix.
-   */
+  /** Returns whether the later problem is the same, or what remains after a partial fix. */
   boolean covers(CodedProblem laterProblem) {
     return code.equals(laterProblem.code)
         && subject.equals(laterProblem.subject)

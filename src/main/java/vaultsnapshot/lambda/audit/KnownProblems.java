@@ -23,7 +23,6 @@ record KnownProblems(Map<String, List<CodedProblem>> bySubject, Set<String> lega
         Set.of());
   }
 
-  /** Returns whether the last audit reported the problem that has this text and coded form. */
   boolean contains(String text, CodedProblem codedProblem) {
     return legacyTexts.contains(text)
         || bySubject.getOrDefault(codedProblem.subject(), List.of()).stream()

@@ -14,9 +14,6 @@ import vaultsnapshot.lambda.audit.AuditRecord.Loss;
 /**
  * Reports snapshots that were deleted before their retention period expired, and repeats each
  * report for as long as S3 can undelete them.
- *
- * @param listing the listing of the cluster's S3 prefix
- * @param retentionDays the current retention settings
  */
 record LossCheck(
     SnapshotCatalog catalog,
@@ -25,10 +22,7 @@ record LossCheck(
     AuditRecords.EarlierAudits earlierAudits,
     Instant now,
     ProblemList problems) {
-  /**
-   * How long a deletion is reported. S3 keeps deleted snapshots for seven days, and then erases
-   * them permanently.
-   */
+  /** How long a deletion is reported. S3 erases deleted snapshots after seven days. */
   static final Duration REPORTING_PERIOD = Duration.ofDays(7);
 
   private static final int MAX_KEYS_IN_MESSAGE = 5;
@@ -90,12 +84,10 @@ record LossCheck(
       return "Everything under the cluster's S3 prefix was deleted, including all snapshots. The backup audit noticed this at %s.%s"
           .formatted(loss.noticedAt(), UNDELETE_ADVICE);
     }
-    return "Snapshots were deleted before their retention period expired: %s%s%s"
-        .formatted(
-            String.join(", ", keys.subList(0, Math.min(MAX_KEYS_IN_MESSAGE, keys.size()))),
-            keys.size() > MAX_KEYS_IN_MESSAGE
-                ? " and " + (keys.size() - MAX_KEYS_IN_MESSAGE) + " more."
-                : ".",
-            UNDELETE_ADVICE);
+    List<String> shown = keys.stream().limit(MAX_KEYS_IN_MESSAGE).toList();
+    String rest =
+        keys.size() > shown.size() ? " and " + (keys.size() - shown.size()) + " more" : "";
+    return "Snapshots were deleted before their retention period expired: %s%s.%s"
+        .formatted(String.join(", ", shown), rest, UNDELETE_ADVICE);
   }
 }

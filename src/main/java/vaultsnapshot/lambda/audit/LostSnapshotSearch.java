@@ -33,9 +33,7 @@ import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
  * expired. The last audit's record and leftover receipts show most of them without a request. Only
  * S3's version history shows the others.
  *
- * @param listing the listing of the cluster's S3 prefix
  * @param retentionDays the current retention settings. Backups keep snapshots at least this long
- * @param previousRecord the record that the last audit stored, if it could be read
  */
 record LostSnapshotSearch(
     SnapshotCatalog catalog,
@@ -45,7 +43,6 @@ record LostSnapshotSearch(
     Instant now) {
   private static final RetentionDays MIN_RETENTION_DAYS = new RetentionDays(1, 1, 1, 1);
 
-  /** Returns the S3 keys of all snapshots in the bucket. */
   Set<String> existingKeys() {
     return Stream.concat(listing.snapshots().stream(), listing.misdatedSnapshots().stream())
         .map(listed -> listed.name().key())
@@ -165,11 +162,9 @@ record LostSnapshotSearch(
       throws IOException, InterruptedException {
     // Start before the last audit ended, because its listing lacks uploads that were still running.
     // Skip old snapshots, whose tier is unknown once S3 has erased their expired neighbors.
-    Instant searchStart =
-        Collections.max(
-            List.of(
-                lastRecord.finishedAt().minus(Backup.MAX_RUN_TIME),
-                now.minus(LossCheck.REPORTING_PERIOD)));
+    Instant unlistedSince = lastRecord.finishedAt().minus(Backup.MAX_RUN_TIME);
+    Instant oldestReported = now.minus(LossCheck.REPORTING_PERIOD);
+    Instant searchStart = Collections.max(List.of(unlistedSince, oldestReported));
     // If audits were missed, snapshots may have expired under the last audit's setting.
     RetentionDays shortestDays = shortestRetentionSince(lastRecord);
     Set<String> recorded =

@@ -41,16 +41,13 @@ final class ProblemList {
     knownProblems = KnownProblems.of(record);
   }
 
-  /** Adds a problem that its code and subject identify. */
   void add(ProblemCode code, String subject, String message) {
     add(code, subject, List.of(), message);
   }
 
   /**
-   * Adds a problem.
-   *
-   * @param facts see {@link CodedProblem#facts}. A fact that the last audit didn't record makes the
-   *     problem new, so facts must contain no wording, and nothing that changes by itself
+   * Adds a problem. One of the {@link CodedProblem#facts} that the last audit didn't record makes
+   * it new, so facts must contain no wording, and nothing that changes by itself.
    */
   void add(ProblemCode code, String subject, List<String> facts, String message) {
     // Ignore the request ID in S3's messages, which differs in every audit.
@@ -69,10 +66,7 @@ final class ProblemList {
     }
   }
 
-  /**
-   * Runs one check. If the check itself fails, reports that and returns false, and the audit
-   * continues.
-   */
+  /** If the check throws, reports that and returns false, so that the audit continues. */
   boolean tryCheck(String subject, IoRunnable check) throws InterruptedException {
     try {
       check.run();
@@ -83,7 +77,6 @@ final class ProblemList {
     }
   }
 
-  /** Adds a problem whose text ends with the failure's message. */
   void addFailure(ProblemCode code, String subject, String introduction, Exception failure) {
     log.errorIfBug("Check of " + subject + " failed unexpectedly", failure);
     String cause =

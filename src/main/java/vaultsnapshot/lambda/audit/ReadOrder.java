@@ -29,12 +29,7 @@ final class ReadOrder {
 
   private ReadOrder() {}
 
-  /**
-   * Returns the snapshots to verify, in order. The newest is always the first or the second.
-   *
-   * @param olderSnapshots the other readable snapshots
-   * @param postponedReads what the last audit had no time for
-   */
+  /** Returns the snapshots to verify, in order. The newest is always the first or the second. */
   static List<TrackedSnapshot> chooseSnapshots(
       TrackedSnapshot newest,
       List<TrackedSnapshot> olderSnapshots,

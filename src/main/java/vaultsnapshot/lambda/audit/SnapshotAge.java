@@ -11,7 +11,6 @@ import vaultsnapshot.core.text.RecordJson;
  * The age of the newest scheduled snapshot.
  *
  * @param cluster the name from {@code CLUSTER_NAME}
- * @param newest the newest scheduled snapshot; empty if the bucket contains none
  * @param now when the bucket was listed
  */
 public record SnapshotAge(String cluster, Optional<Newest> newest, Instant now) {

@@ -31,10 +31,7 @@ import vaultsnapshot.lambda.audit.AuditRecord.AuditedSpareKey;
  * and tags under the spare keys' S3 prefix.
  */
 final class SpareKeyCheck {
-  /**
-   * How long a missing spare key is reported. The warning must stop eventually, because users also
-   * delete spare keys on purpose.
-   */
+  /** The warning must stop eventually, because users also delete spare keys on purpose. */
   private static final Duration LOSS_REPORTING_PERIOD = Duration.ofDays(30);
 
   private static final String PURPOSE_MESSAGE =
@@ -58,10 +55,7 @@ final class SpareKeyCheck {
     return List.copyOf(recordEntries.values());
   }
 
-  /**
-   * Checks each spare key that is in the bucket or in the last audit's record, and reports those
-   * that are missing, modified or about to expire.
-   */
+  /** Reports the spare keys in S3 or the last record that are missing, modified or expiring. */
   void checkObjects(Instant now) throws InterruptedException {
     Set<String> objectKeys = new TreeSet<>(recordEntries.keySet());
     problems.tryCheck(store.prefix(), () -> objectKeys.addAll(store.list()));
@@ -97,15 +91,12 @@ final class SpareKeyCheck {
     }
     Bucket bucket = store.bucket();
     if (bucket.readTags(key).containsKey(RetentionTier.TAG_KEY)) {
+      String bucketName = bucket.settings().bucket();
       problems.add(
           ProblemCode.SPARE_KEY_TAGGED,
           key,
           "S3 will delete this spare key, because it has the tag '%s'. %s To keep the file, remove the tag: aws s3api delete-object-tagging --bucket %s --key %s"
-              .formatted(
-                  RetentionTier.TAG_KEY,
-                  PURPOSE_MESSAGE,
-                  bucket.settings().bucket(),
-                  quotedObjectKey(key)));
+              .formatted(RetentionTier.TAG_KEY, PURPOSE_MESSAGE, bucketName, quotedObjectKey(key)));
     }
     if (bucket.head(key).flatMap(BucketObject::replicationStatus).equals(Optional.of("FAILED"))) {
       problems.add(
@@ -117,22 +108,18 @@ final class SpareKeyCheck {
   }
 
   private void reportLoss(AuditedSpareKey spareKey, Instant now) {
+    String key = spareKey.key();
     Instant missingSince = spareKey.missingSince().orElse(now);
     if (missingSince.plus(LOSS_REPORTING_PERIOD).isBefore(now)) {
-      recordEntries.remove(spareKey.key());
+      recordEntries.remove(key);
       return;
     }
-    recordEntries.put(
-        spareKey.key(),
-        new AuditedSpareKey(spareKey.key(), spareKey.sha256(), Optional.of(missingSince)));
+    recordEntries.put(key, new AuditedSpareKey(key, spareKey.sha256(), Optional.of(missingSince)));
     problems.add(
         ProblemCode.SPARE_KEY_MISSING,
-        spareKey.key(),
+        key,
         "This spare key is gone from the bucket. %s If you deleted it on purpose, ignore this warning, which stops after %d days. Otherwise, replace it. %s"
-            .formatted(
-                PURPOSE_MESSAGE,
-                LOSS_REPORTING_PERIOD.toDays(),
-                replacementAdvice(spareKey.key())));
+            .formatted(PURPOSE_MESSAGE, LOSS_REPORTING_PERIOD.toDays(), replacementAdvice(key)));
   }
 
   private String replacementAdvice(String key) {

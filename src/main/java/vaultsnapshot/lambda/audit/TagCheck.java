@@ -38,9 +38,7 @@ import vaultsnapshot.lambda.audit.ReadBackCheck.TrackedSnapshot;
  * snapshots take turns, and the others keep what earlier audits have recorded.
  */
 final class TagCheck {
-  /**
-   * How many tags an audit reads with hourly backups. More frequent ones raise it in proportion.
-   */
+  /** The reads per queue with hourly backups. More frequent ones raise it in proportion. */
   private static final int BASE_READS_PER_AUDIT = 100;
 
   /** The limit that backups every five minutes reach. */
@@ -60,9 +58,7 @@ final class TagCheck {
   private final ProblemList problems;
   private final Log log;
 
-  /**
-   * The entries for the audit's record, by S3 key. A check that fails keeps what it has put here.
-   */
+  /** The entries for the audit's record, by S3 key. A check that throws keeps its changes. */
   private final Map<String, AuditedSnapshot> entries = new HashMap<>();
 
   /** The S3 keys of the overdue snapshots that lack the expiry tag. */

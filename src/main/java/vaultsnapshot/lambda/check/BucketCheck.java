@@ -109,13 +109,10 @@ public record BucketCheck(Bucket bucket) {
             .filter(rule -> rule.expiresAnyVersions() || rule.archivesObjects())
             .filter(rule -> !rule.tags().containsKey(RetentionTier.TAG_KEY))
             .toList();
-    Map<String, List<String>> idsByHarm =
-        harmful.stream()
-            .collect(
-                Collectors.groupingBy(
-                    BucketCheck::describeHarm,
-                    TreeMap::new,
-                    Collectors.mapping(LifecycleRule::id, Collectors.toList())));
+    Map<String, List<String>> idsByHarm = new TreeMap<>();
+    for (LifecycleRule rule : harmful) {
+      idsByHarm.computeIfAbsent(describeHarm(rule), _ -> new ArrayList<>()).add(rule.id());
+    }
     if (!idsByHarm.isEmpty()) {
       List<String> reasons = new ArrayList<>();
       idsByHarm.forEach(
@@ -162,35 +159,31 @@ public record BucketCheck(Bucket bucket) {
     Map<String, String> differences = new LinkedHashMap<>();
     Optional<RetentionDays> days = bucket.settings().retentionDays();
     for (RetentionTier tier : RetentionTier.values()) {
+      String tag = tier.tagValue();
       List<LifecycleRule> tierRules =
           rules.stream()
-              .filter(rule -> rule.tags().equals(Map.of(RetentionTier.TAG_KEY, tier.tagValue())))
+              .filter(rule -> rule.tags().equals(Map.of(RetentionTier.TAG_KEY, tag)))
               .toList();
       Optional<Integer> found = shortestDays(tierRules, LifecycleRule::expirationDays);
       Optional<Integer> expectedDays = days.map(tier::daysToKeep).or(() -> found);
       if (found.isEmpty()) {
-        // Require a rule only for the hourly and manual tags. Only earlier versions of the function
-        // set the other tiers' tags.
+        // Only earlier versions of the function set the other tiers' tags.
         if (tier == RetentionTier.HOURLY || tier == RetentionTier.MANUAL) {
-          differences.put(
-              "no-expiration:" + tier.tagValue(),
-              "no rule expires " + tier.tagValue() + " snapshots");
+          differences.put("no-expiration:" + tag, "no rule expires " + tag + " snapshots");
         }
       } else if (!found.equals(expectedDays)) {
         differences.put(
-            "expiration-days:" + tier.tagValue() + ":" + found.get(),
+            "expiration-days:" + tag + ":" + found.get(),
             "%s snapshots expire after %s days, expected %s"
-                .formatted(tier.tagValue(), found.get(), expectedDays.orElseThrow()));
+                .formatted(tag, found.get(), expectedDays.orElseThrow()));
       }
       if (found.isPresent() && !anyCoversPrefix(tierRules, LifecycleRule::expirationDays)) {
-        differences.put(
-            "partial-expiration:" + tier.tagValue(),
-            "only some " + tier.tagValue() + " snapshots expire");
+        differences.put("partial-expiration:" + tag, "only some " + tag + " snapshots expire");
       } else if (found.isPresent() && !anyCoversPrefix(tierRules, LifecycleRule::noncurrentDays)) {
         differences.put(
-            "no-noncurrent-expiration:" + tier.tagValue(),
+            "no-noncurrent-expiration:" + tag,
             "no NoncurrentVersionExpiration rule covers all %s snapshots, so S3 keeps deleted versions forever"
-                .formatted(tier.tagValue()));
+                .formatted(tag));
       }
     }
     shortestDays(rules, LifecycleRule::noncurrentDays)
@@ -223,10 +216,7 @@ public record BucketCheck(Bucket bucket) {
     return rules.stream().flatMap(rule -> days.apply(rule).stream()).min(Integer::compareTo);
   }
 
-  /**
-   * Returns whether one of the lifecycle rules covers the cluster's whole S3 prefix, and has the
-   * action whose number of days {@code days} reads.
-   */
+  /** Returns whether a rule with this action's {@code days} covers the cluster's whole prefix. */
   private boolean anyCoversPrefix(
       List<LifecycleRule> rules, Function<LifecycleRule, Optional<Integer>> days) {
     return rules.stream()

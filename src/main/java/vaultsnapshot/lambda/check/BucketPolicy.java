@@ -99,14 +99,12 @@ final class BucketPolicy {
         /* unknownConditionsHold= */ false);
   }
 
-  /** Returns whether a statement denies {@code action} for {@code resource}. */
   boolean denies(String action, String resource) {
     return conditionsOfDenyingStatements(action, resource, TLS_REQUEST_CONTEXT)
         .findAny()
         .isPresent();
   }
 
-  /** Returns whether a statement denies {@code action} for {@code resource} without TLS. */
   boolean deniesPlainHttp(String action, String resource) {
     // The operator Null only tests whether a request has the key, and every request has this one.
     return conditionsOfDenyingStatements(
@@ -126,7 +124,6 @@ final class BucketPolicy {
         .anyMatch(condition -> condition.key().equals(IF_NONE_MATCH_KEY));
   }
 
-  /** Returns the conditions of each statement that denies this request. */
   private Stream<List<Condition>> conditionsOfDenyingStatements(
       String action, String resource, Map<String, String> requestContext) {
     return denials.stream()
@@ -173,9 +170,7 @@ final class BucketPolicy {
         && UNRELATED_PRINCIPALS.stream().noneMatch(principal -> matches(pattern, principal));
   }
 
-  /**
-   * Returns the values of a field in an IAM policy, which can hold either a list or a single value.
-   */
+  /** A field in an IAM policy can hold either a list or a single value. */
   private static Stream<JsonElement> valuesOf(JsonObject object, String name) {
     JsonElement value = object.get(name);
     return value instanceof JsonArray array ? array.asList().stream() : Stream.ofNullable(value);

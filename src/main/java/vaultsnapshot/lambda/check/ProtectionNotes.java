@@ -19,40 +19,39 @@ import vaultsnapshot.core.vault.discovery.SealStatus;
  */
 record ProtectionNotes(
     SnapshotCatalog catalog, SnapshotListing listing, Optional<String> sealType) {
-  private static final String SPARE_KEY = "spare key";
 
   List<SetupReport.Check> collect() throws InterruptedException {
     List<SetupReport.Check> notes = new ArrayList<>();
+    describeDecreases().forEach(text -> notes.add(note(RetentionDecrease.FINDING_NAME, text)));
+    describeMissingSpareKey().ifPresent(text -> notes.add(note("spare key", text)));
+    return notes;
+  }
+
+  private List<String> describeDecreases() throws InterruptedException {
     try {
-      for (RetentionDecrease decrease :
-          new RetentionHistory(catalog, listing).findPendingDecreases()) {
-        notes.add(note(RetentionDecrease.FINDING_NAME, decrease.describe()));
-      }
+      RetentionHistory history = new RetentionHistory(catalog, listing);
+      return history.findPendingDecreases().stream().map(RetentionDecrease::describe).toList();
     } catch (IOException failure) {
-      notes.add(
-          note(
-              RetentionDecrease.FINDING_NAME,
-              "Couldn't check whether RetentionDays was lowered. " + Failures.message(failure)));
+      return List.of(
+          "Couldn't check whether RetentionDays was lowered. " + Failures.message(failure));
     }
+  }
+
+  private Optional<String> describeMissingSpareKey() throws InterruptedException {
     boolean usesKms = sealType.equals(Optional.of("awskms"));
     boolean mayUseKms = sealType.equals(Optional.of(SealStatus.UNKNOWN_AUTO_UNSEAL));
     try {
       if ((usesKms || mayUseKms) && new SpareKeyStore(catalog.bucket()).list().isEmpty()) {
-        notes.add(
-            note(
-                SPARE_KEY,
-                "The bucket has no spare key for this cluster. Without one, losing Vault's auto-unseal KMS key makes all snapshots unreadable. To create one, run 'vault-snapshot spare-key' after a backup (docs/setup/spare-key.md)."
-                    + (mayUseKms
-                        ? " This server version doesn't report its kind of auto-unseal. If it isn't AWS KMS, ignore this note."
-                        : "")));
+        return Optional.of(
+            "The bucket has no spare key for this cluster. Without one, losing Vault's auto-unseal KMS key makes all snapshots unreadable. To create one, run 'vault-snapshot spare-key' after a backup (docs/setup/spare-key.md)."
+                + (mayUseKms
+                    ? " This server version doesn't report its kind of auto-unseal. If it isn't AWS KMS, ignore this note."
+                    : ""));
       }
+      return Optional.empty();
     } catch (IOException failure) {
-      notes.add(
-          note(
-              SPARE_KEY,
-              "Couldn't check whether a spare key exists. " + Failures.message(failure)));
+      return Optional.of("Couldn't check whether a spare key exists. " + Failures.message(failure));
     }
-    return notes;
   }
 
   private static SetupReport.Check note(String name, String finding) {

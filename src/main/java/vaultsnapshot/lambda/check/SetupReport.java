@@ -8,7 +8,6 @@ import vaultsnapshot.core.text.RecordJson;
  * The result of {@link SetupCheck}.
  *
  * @param cluster the name from {@code CLUSTER_NAME}
- * @param toolVersion the function's version
  */
 public record SetupReport(String cluster, String toolVersion, List<Check> checks) {
   /** The finding of a check that is skipped because there is no backup yet. */
@@ -25,18 +24,11 @@ public record SetupReport(String cluster, String toolVersion, List<Check> checks
     /** Backups work, but you should change the setting. */
     WARNING,
     FAILED,
-    /**
-     * The check was skipped: an earlier check failed, no backup exists yet, or the check would
-     * exhaust the token's use limit.
-     */
+    /** An earlier check failed, no backup exists yet, or the check would use up the token. */
     NOT_TRIED
   }
 
-  /**
-   * The result of one check.
-   *
-   * @param finding the message for the user, which says what the check found or what to change
-   */
+  /** The result of one check. The finding tells the user what it found, or what to change. */
   public record Check(@SerializedName("check") String name, Result result, String finding) {}
 
   /**

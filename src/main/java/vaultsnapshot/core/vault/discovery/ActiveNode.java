@@ -23,19 +23,13 @@ public record ActiveNode(
     String sealType,
     int keyShares,
     int keyThreshold) {
-  /**
-   * Returns a copy whose applied Raft index is the higher of its current value and {@code index}.
-   */
   public ActiveNode withIndexAtLeast(long index) {
     long highestIndex = Math.max(raftAppliedIndex, index);
     return new ActiveNode(
         address, clusterId, version, highestIndex, sealType, keyShares, keyThreshold);
   }
 
-  /**
-   * Throws if a snapshot with this Raft index is stale, because the cluster had already applied a
-   * higher index before the download.
-   */
+  /** Throws if a snapshot with this Raft index is older than what the cluster had applied. */
   public void requireFresh(long index) throws VaultException {
     if (index < raftAppliedIndex) {
       // A snapshot can be stale although its download succeeded: OpenBao standbys return 200 with
@@ -46,7 +40,6 @@ public record ActiveNode(
     }
   }
 
-  /** Returns a copy with another address, such as the address to which a request was redirected. */
   public ActiveNode withAddress(URI newAddress) {
     return new ActiveNode(
         newAddress, clusterId, version, raftAppliedIndex, sealType, keyShares, keyThreshold);

@@ -28,7 +28,6 @@ import vaultsnapshot.core.vault.http.VaultOperation;
  */
 public final class ClusterDiscovery {
   private final List<URI> addresses;
-
   private final TrustedHosts trustedHosts;
   private final HttpTransport transport;
   private final NodeStatusReader statusReader;
@@ -42,10 +41,7 @@ public final class ClusterDiscovery {
 
   /**
    * Finds the active node by asking the configured addresses, and then the leaders that standbys
-   * report.
-   *
-   * @return the active node, with the highest Raft index that any node has applied
-   * @throws VaultException if no active node was found, or the addresses belong to several clusters
+   * report. Throws if there is none, or if the addresses belong to several clusters.
    */
   public ActiveNode findActiveNode() throws VaultException, InterruptedException {
     return searchForLeader().requireActiveNode();
@@ -152,9 +148,6 @@ public final class ClusterDiscovery {
         .orElseThrow(survey::noActiveNodeError);
   }
 
-  /**
-   * Returns whether the cluster responds without a leader, and no rate limit can have hidden it.
-   */
   private static boolean mayLackLeader(NodeSurvey survey) {
     return survey.hasReachedCluster() && !survey.hasLeader() && !survey.wasRateLimited();
   }
@@ -177,8 +170,8 @@ public final class ClusterDiscovery {
 
   private NodeSurvey searchForLeader() throws VaultException, InterruptedException {
     NodeSurvey survey = new NodeSurvey();
-    Set<URI> skippedTargets = readStatusesSkippingUnreachable(addresses, survey);
-    widenSearch(survey, skippedTargets);
+    Set<URI> skipped = readStatusesSkippingUnreachable(addresses, survey);
+    widenSearch(survey, skipped);
     return survey;
   }
 
@@ -250,8 +243,7 @@ public final class ClusterDiscovery {
       boolean isUnavailable =
           failure != null && failure.canRetry() && !(failure instanceof VaultException.CannotServe);
       if (transport.hasNeverResponded(address) || isUnavailable) {
-        // Skip an address that didn't respond or failed with a transient error, because each
-        // attempt could take a full timeout.
+        // Each attempt at such an address could take a full timeout.
         continue;
       }
       try {

@@ -7,7 +7,6 @@ import vaultsnapshot.core.text.Json;
 /**
  * The response of {@code sys/leader}.
  *
- * @param isLeader whether the responding node is the leader
  * @param leaderAddress the leader's api_addr; empty without a leader, or if the listener hides it
  * @param appliedIndex the index of the last Raft entry that the node has applied. Applied entries
  *     are replicated to a majority, so every up-to-date snapshot contains them. {@code
@@ -16,10 +15,7 @@ import vaultsnapshot.core.text.Json;
  */
 public record LeaderStatus(boolean isLeader, Optional<String> leaderAddress, long appliedIndex) {
 
-  /**
-   * Parses a {@code sys/leader} response. Returns empty if it has no applied Raft index, as when
-   * the node doesn't use Raft.
-   */
+  /** Returns empty if there is no applied Raft index, as when the node doesn't use Raft. */
   static Optional<LeaderStatus> parse(JsonObject json) {
     // A missing is_self means false, because a standby of OpenBao 2.6.1 omits the field.
     boolean isLeader = Json.flag(json, "is_self").orElse(false);

@@ -19,10 +19,8 @@ public record NodeStatusReader(RequestSender sender) {
   private static final Duration MAX_SEARCH_TIME = Duration.ofSeconds(10);
 
   /**
-   * Returns the status of a node that belongs to an unsealed Raft cluster.
-   *
-   * @throws vaultsnapshot.core.vault.http.VaultException if the node is unreachable, sealed,
-   *     uninitialized, removed or a disaster recovery secondary, or doesn't use Raft
+   * Throws if the node is unreachable, sealed, uninitialized, removed or a disaster recovery
+   * secondary, or doesn't use Raft.
    */
   NodeStatus readStatus(URI address) throws VaultException, InterruptedException {
     requireActiveOrStandby(address);
@@ -30,11 +28,7 @@ public record NodeStatusReader(RequestSender sender) {
     return toStatus(address, requireUnsealedRaft(address), readLeaderStatus(address));
   }
 
-  /**
-   * Returns a node's status at an address that can lead to several nodes, such as a load balancer.
-   * Reconnects until it reaches the active node, and returns a standby's status if that doesn't
-   * succeed.
-   */
+  /** Reconnects until it reaches the active node, or else returns a standby's status. */
   NodeStatus readStatusThroughBalancer(URI address) throws VaultException, InterruptedException {
     LeaderStatus leadership = readLeaderStatusPreferringActive(address);
     retryUntilNodeServes(() -> requireActiveOrStandby(address));
@@ -93,17 +87,14 @@ public record NodeStatusReader(RequestSender sender) {
       throw new VaultException.CannotServe(
           VaultOperation.SEAL_STATUS.errorPrefix(address) + "the node is sealed. Unseal it", true);
     }
-    requireRaft(address, seal);
-    return seal;
-  }
 
-  private static void requireRaft(URI address, SealStatus seal) throws VaultException {
     String storage = seal.storageType().orElse("raft");
     if (!storage.equals("raft")) {
       throw new VaultException(
           "%sthe cluster's storage is '%s', but only Raft storage has snapshots. Back up that storage backend with its own tools"
               .formatted(VaultOperation.SEAL_STATUS.errorPrefix(address), storage));
     }
+    return seal;
   }
 
   private static NodeStatus toStatus(URI address, SealStatus seal, LeaderStatus leadership)
@@ -173,7 +164,7 @@ public record NodeStatusReader(RequestSender sender) {
                 "raft_applied_index field, so the server is either too old (you need Vault 1.4.2 or later, or OpenBao) or isn't Vault"));
   }
 
-  /** Returns the node's health, or throws if the node is neither active nor a standby. */
+  /** Returns the node's health response. */
   private VaultResponse requireActiveOrStandby(URI address)
       throws VaultException, InterruptedException {
     VaultResponse response = sender.send(address, VaultRequest.of(VaultOperation.HEALTH));

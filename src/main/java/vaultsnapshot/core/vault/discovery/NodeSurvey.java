@@ -126,14 +126,11 @@ final class NodeSurvey {
 
   void requireSingleCluster() throws VaultException {
     if (nodes.stream().map(NodeStatus::clusterId).distinct().count() > 1) {
+      List<String> memberships =
+          nodes.stream().map(node -> node.address() + " belongs to " + node.clusterId()).toList();
       throw new VaultException(
           "VAULT_ADDR contains addresses of several clusters: %s. List only one cluster's nodes in VAULT_ADDR. Use one function and one Secrets Manager secret for each cluster"
-              .formatted(
-                  InputProblems.joinFirstTen(
-                      nodes.stream()
-                          .map(node -> node.address() + " belongs to " + node.clusterId())
-                          .toList(),
-                      ", ")));
+              .formatted(InputProblems.joinFirstTen(memberships, ", ")));
     }
   }
 

@@ -29,9 +29,7 @@ public record SealStatus(
   /** The type of an auto-unseal seal whose kind the server doesn't report. */
   public static final String UNKNOWN_AUTO_UNSEAL = "auto-unseal";
 
-  /**
-   * Parses a {@code sys/seal-status} response. Returns empty if {@code json} isn't such a response.
-   */
+  /** Returns empty if {@code json} isn't a {@code sys/seal-status} response. */
   static Optional<SealStatus> parse(JsonObject json) {
     return Json.flag(json, "sealed")
         .map(sealed ->

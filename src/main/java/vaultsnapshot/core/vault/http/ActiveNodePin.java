@@ -20,10 +20,7 @@ import vaultsnapshot.core.text.Json;
 public final class ActiveNodePin {
   private final Set<HttpClientConnection> verifiedConnections = ConcurrentHashMap.newKeySet();
 
-  /**
-   * The identity of the pinned node: its cluster address and {@code active_time}, from the first
-   * {@code sys/leader} response of an active node. It is empty until that response arrives.
-   */
+  /** Empty until the first {@code sys/leader} response of an active node arrives. */
   private Optional<String> pinnedNodeIdentity = Optional.empty();
 
   private int consecutiveCloses;
@@ -74,7 +71,6 @@ public final class ActiveNodePin {
     return isPinnedNode && staysOpen;
   }
 
-  /** Returns the exception that says that an address no longer leads to the active node. */
   public static VaultException noLongerActiveError(URI address) {
     return VaultException.retryable(
         VaultOperation.LEADER.errorPrefix(address)

@@ -22,7 +22,6 @@ import vaultsnapshot.core.config.ProxySettings;
 final class BufferedSocket extends Socket {
   private @Nullable InputStream bufferedInput;
   private final AtomicLong receivedBytes = new AtomicLong();
-
   private final ProxySettings proxy;
 
   BufferedSocket(ProxySettings proxy) {
@@ -56,7 +55,6 @@ final class BufferedSocket extends Socket {
     }
   }
 
-  /** Returns the number of bytes that were read from the network. */
   long receivedBytes() {
     return receivedBytes.get();
   }

@@ -33,9 +33,7 @@ public final class CertificateProblems {
                 .formatted(problem));
   }
 
-  /**
-   * Returns which of the server's certificates isn't valid now, if its chain caused the failure.
-   */
+  /** Returns which of the server's certificates isn't valid now, if that caused the failure. */
   static Optional<String> describeServerProblem(Throwable failure) {
     return ServerTrust.rejectedChain(failure)
         .flatMap(CertificateProblems::findValidityProblem)

@@ -183,10 +183,8 @@ public final class ConnectionErrorMapper {
     return Failures.causeChain(failure).getLast();
   }
 
-  /** Returns whether the server has ended the connection with a TLS alert. */
   static boolean isTlsAlert(Throwable failure) {
-    String message = String.valueOf(failure.getMessage());
-    return message.contains("Received fatal alert");
+    return String.valueOf(failure.getMessage()).contains("Received fatal alert");
   }
 
   private String hostNameMismatchAdvice() {
@@ -197,9 +195,8 @@ public final class ConnectionErrorMapper {
   }
 
   /**
-   * Returns an exception that is safe to show. An HTTP parsing error is replaced with a generic
-   * one, because it quotes received data, which can contain a secret or a part of a snapshot. Other
-   * exceptions are returned unchanged.
+   * Replaces an HTTP parsing error with a generic one, because it quotes received data, which can
+   * contain a secret or a part of a snapshot.
    */
   public static IOException withoutResponseData(IOException failure) {
     return failure instanceof ClientProtocolException

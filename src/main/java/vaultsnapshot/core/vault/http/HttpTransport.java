@@ -44,6 +44,7 @@ import org.apache.hc.core5.util.TimeValue;
 import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.config.ProxyRoutes;
+import vaultsnapshot.core.config.Secret;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.vault.http.ConnectionErrorMapper.ConnectionProgress;
 
@@ -58,9 +59,8 @@ public final class HttpTransport implements Closeable {
   public static final int MAX_PARALLELISM = 64;
 
   /**
-   * The connection pool's limit for each address. It is twice the maximum parallelism, because a
-   * rate-limited request can need a second connection to look up why it was rejected. The pool
-   * opens only the connections that it needs.
+   * Twice the parallelism, because a rate-limited request can need a second connection to look up
+   * why it was rejected. The pool opens only the connections that it needs.
    */
   private static final int MAX_CONNECTIONS_PER_ADDRESS = 2 * MAX_PARALLELISM;
 
@@ -92,12 +92,7 @@ public final class HttpTransport implements Closeable {
   private final Set<URI> deprioritizedAddresses = ConcurrentHashMap.newKeySet();
   private final Set<URI> confirmedVaultAddresses = ConcurrentHashMap.newKeySet();
 
-  /**
-   * Creates a transport with its own connection pool.
-   *
-   * @param parallelism how many data reads, writes and deletes may be in flight at once. Other
-   *     requests don't count
-   */
+  /** Only data reads, writes and deletes count towards {@code parallelism}. */
   public HttpTransport(VaultSettings settings, int parallelism) {
     this.parallelism = parallelism;
     this.dataRequestPermits = new Semaphore(parallelism, true);
@@ -129,23 +124,18 @@ public final class HttpTransport implements Closeable {
             .disableCookieManagement()
             .disableContentCompression()
             .disableAuthCaching()
-            // Without this, Apache's client never reuses a connection that has a client
-            // certificate.
+            // Otherwise, Apache's client never reuses a connection with a client certificate.
             .disableConnectionState()
             .build();
   }
 
-  /** Creates the HTTP request, which the caller can send and abort. */
   Exchange newExchange(URI address, VaultRequest request) {
     Exchange exchange = new Exchange(address, request);
     exchange.setConfig(requestConfig(request));
-    settings
-        .headers()
-        .valuesByName()
-        .forEach((name, value) -> exchange.addHeader(name, value.value()));
+    Map<String, Secret> headers = settings.headers().valuesByName();
+    headers.forEach((name, value) -> exchange.addHeader(name, value.value()));
     exchange.setHeader(HttpHeaders.ACCEPT_ENCODING, "identity");
-    // Vault Agent and Vault Proxy refuse requests without this header if require_request_header is
-    // set.
+    // Vault Agent and Vault Proxy require this header if require_request_header is set.
     exchange.setHeader("X-Vault-Request", "true");
     request.token().ifPresent(token -> exchange.setHeader("X-Vault-Token", token.value()));
     request
@@ -195,8 +185,7 @@ public final class HttpTransport implements Closeable {
       } catch (RequestExecutor.UnprovenConnectionException unverifiedConnection) {
         rotateAddressAndJitter(start);
       } catch (IllegalArgumentException invalidStatus) {
-        // The HTTP client throws IllegalArgumentException for a response with status 000. Report it
-        // like any other invalid response.
+        // The HTTP client throws this for a response with status 000.
         throw new ClientProtocolException(invalidStatus);
       } finally {
         hasRespondedByAddress.putIfAbsent(address, false);
@@ -238,20 +227,12 @@ public final class HttpTransport implements Closeable {
     return parallelism;
   }
 
-  /**
-   * Closes the pool's idle connections, so that the next requests open new ones, for which a load
-   * balancer may choose other nodes.
-   */
+  /** Makes the next requests open new connections, which may lead to other nodes. */
   public void closeIdleConnections() {
     connections.closeIdle(TimeValue.ZERO_MILLISECONDS);
   }
 
-  /**
-   * Gives the next request a chance to reach another node. Moves on to the next IP address of DNS
-   * names, sleeps briefly, and closes the idle connections.
-   *
-   * @param lastTryStart when the request that reached the wrong node began
-   */
+  /** Gives the next request a chance to reach another node than the last try did. */
   public void prepareRetryOnOtherNode(Instant lastTryStart) throws InterruptedException {
     rotateAddressAndJitter(lastTryStart);
     closeIdleConnections();
@@ -287,7 +268,6 @@ public final class HttpTransport implements Closeable {
     return Timeout.ofMilliseconds(Math.max(1, duration.toMillis()));
   }
 
-  /** Builds a pool whose connections use a {@link BufferedSocket}. */
   private final class BufferedConnections extends PoolingHttpClientConnectionManagerBuilder {
     @Override
     protected HttpClientConnectionOperator createConnectionOperator(
@@ -300,10 +280,7 @@ public final class HttpTransport implements Closeable {
     }
   }
 
-  /**
-   * A DNS resolver that rotates a name's IP addresses by {@code firstIpIndex}, so that a retry
-   * connects to another node.
-   */
+  /** Rotates a name's IP addresses, so that a retry connects to another node. */
   private final class RotatingResolver extends SystemDefaultDnsResolver {
     @Override
     public InetAddress[] resolve(String host) throws UnknownHostException {

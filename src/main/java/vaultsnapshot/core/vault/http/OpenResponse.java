@@ -29,10 +29,7 @@ public record OpenResponse(
     ClassicHttpResponse response,
     Set<URI> confirmedVaultAddresses)
     implements Closeable {
-  /**
-   * The largest response body that is read into memory, in MiB. It matches Vault's default limit
-   * for a request, and so for a secret. Most responses are small.
-   */
+  /** Matches Vault's default limit for a request, and so for a secret. */
   private static final int MAX_BODY_MIB = 32;
 
   private static final Pattern ORIGIN = Pattern.compile("https?://[\\w.:\\[\\]-]{1,260}(?=/|$)");
@@ -50,28 +47,18 @@ public record OpenResponse(
     return entity == null ? InputStream.nullInputStream() : entity.getContent();
   }
 
-  /**
-   * Reads the body and closes the response.
-   *
-   * @throws VaultException if a gateway responded instead of Vault
-   */
+  /** Throws if a gateway responded instead of Vault, or else confirms the address as Vault's. */
   public VaultResponse readAndClose() throws IOException {
     try {
       byte[] bodyBytes = body().readNBytes((MAX_BODY_MIB << 20) + 1);
       if (bodyBytes.length > MAX_BODY_MIB << 20) {
         throw new IOException(
-            "the response has more than "
-                + MAX_BODY_MIB
-                + " MiB, which is too large for vault-snapshot. You can't raise this limit, so use the Vault CLI for this data");
+            "the response has more than %s MiB, which is too large for vault-snapshot. You can't raise this limit, so use the Vault CLI for this data"
+                .formatted(MAX_BODY_MIB));
       }
+      String body = new String(bodyBytes, StandardCharsets.UTF_8);
       VaultResponse fullResponse =
-          new VaultResponse(
-              request,
-              address,
-              status(),
-              retryAfter(),
-              sentBySuffix(),
-              new String(bodyBytes, StandardCharsets.UTF_8));
+          new VaultResponse(request, address, status(), retryAfter(), sentBySuffix(), body);
       if (!confirmedVaultAddresses.contains(address) && fullResponse.looksLikeVault()) {
         confirmedVaultAddresses.add(address);
       }
@@ -81,17 +68,12 @@ public record OpenResponse(
     }
   }
 
-  /**
-   * Returns the exception that says that this response came from a gateway or another server, and
-   * not from Vault.
-   *
-   * @param description a description of the response, such as "a web page"
-   */
+  /** Takes a description of the response, such as "a web page". */
   public VaultException notFromVaultError(String description) {
+    boolean isConfirmed = confirmedVaultAddresses.contains(address);
     return request
         .operation()
-        .notFromVaultError(
-            address, description + sentBySuffix(), confirmedVaultAddresses.contains(address));
+        .notFromVaultError(address, description + sentBySuffix(), isConfirmed);
   }
 
   /** Returns the exception for a redirect that isn't a standby's. */
@@ -102,9 +84,7 @@ public record OpenResponse(
     return notFromVaultError("a redirect with status " + status() + target);
   }
 
-  /**
-   * Returns a text such as ", sent by nginx", if the Server header names a gateway. Vault has none.
-   */
+  /** Returns a text such as ", sent by nginx". Vault itself sends no Server header. */
   private String sentBySuffix() {
     return header("Server")
         .filter(name -> name.matches("[\\w./() -]{1,40}"))
@@ -112,10 +92,7 @@ public record OpenResponse(
         .orElse("");
   }
 
-  /**
-   * Throws if this response says that the node is sealed, uninitialized or removed. Otherwise, the
-   * body can still be read.
-   */
+  /** Throws if the node is sealed, uninitialized or removed. The body stays readable. */
   OpenResponse requireServingNode() throws IOException {
     if (status() == 500 || status() == 503) {
       VaultResponse error = peek();
@@ -143,14 +120,11 @@ public record OpenResponse(
       return false;
     }
     VaultResponse rejection = peek();
-    // For sys/health, a 429 without an "errors" field isn't a rate limit. It is a standby's normal
-    // status.
+    // For sys/health, a 429 without an "errors" field is a standby's normal status.
     return !request.path().equals(VaultOperation.HEALTH.path()) || rejection.hasErrorList();
   }
 
-  /**
-   * Closes the connection and unblocks a pending read. This method is thread-safe and idempotent.
-   */
+  /** Closes the connection and unblocks a pending read. It is thread-safe and idempotent. */
   public void abort() {
     exchange.abort();
   }
@@ -169,10 +143,7 @@ public record OpenResponse(
     }
   }
 
-  /**
-   * Returns the delay in the Retry-After header, or zero. Only a number of seconds is supported,
-   * which is what Vault sends. A date, which some proxies send, is ignored.
-   */
+  /** Vault sends a number of seconds. A date, which some proxies send, is ignored. */
   private Duration retryAfter() {
     return header("Retry-After")
         .map(String::strip)

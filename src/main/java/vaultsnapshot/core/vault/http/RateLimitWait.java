@@ -73,10 +73,7 @@ public final class RateLimitWait {
     Thread.sleep(nextDelay(firstTryStart));
   }
 
-  /**
-   * Returns the delay before the next retry. It grows with the time already waited, because the
-   * server logs every rejected request.
-   */
+  /** The delay grows with the time already waited, because Vault logs every rejection. */
   private static Duration nextDelay(Instant firstTryStart) {
     long waitedMillis = Duration.between(firstTryStart, Instant.now()).toMillis();
     return Duration.ofMillis(

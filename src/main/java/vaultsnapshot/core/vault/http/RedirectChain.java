@@ -36,10 +36,7 @@ final class RedirectChain {
     return target;
   }
 
-  /**
-   * Returns the target of a 308, if that is a new trusted address. Vault never sends this status,
-   * so the advice about leaders and api_addr doesn't apply.
-   */
+  /** Vault never sends a 308, so the advice about leaders and api_addr doesn't apply. */
   private URI permanentRedirectTarget(OpenResponse redirect) throws VaultException {
     URI target;
     try {
@@ -110,12 +107,9 @@ final class RedirectChain {
   }
 
   /**
-   * Returns the addresses that can lead to the leader that a redirect points to. If the leader's
-   * address is invalid or untrusted, throws a retryable exception.
-   *
-   * <p>A retry can succeed, because requests with a token are only sent to the node that was found
-   * to be active. A redirect therefore means that another node has become active, or that a load
-   * balancer chose a standby.
+   * An invalid or untrusted leader is a retryable failure. Requests with a token are only sent to
+   * the node that was found to be active, so a redirect means that another node has become active,
+   * or that a load balancer chose a standby.
    */
   private List<URI> trustedLeaderAddresses(String messagePrefix, URI node, String leader)
       throws VaultException {

@@ -27,13 +27,8 @@ import vaultsnapshot.core.text.Json;
  * {@code sys/leader} that the connection leads to that node.
  */
 final class RequestExecutor extends HttpRequestExecutor {
-  /**
-   * The name of the {@code HttpContext} attribute that holds a request's {@link PinnedRequest}
-   * marker.
-   */
+  // The HttpContext attributes that hold a request's PinnedRequest and Exchange.
   static final String PIN_ATTRIBUTE = "vaultsnapshot.pinned";
-
-  /** The name of the {@code HttpContext} attribute that holds the request's {@link Exchange}. */
   static final String EXCHANGE_ATTRIBUTE = "vaultsnapshot.exchange";
 
   private static final int MAX_LEADER_RESPONSE_BYTES = 64 << 10;
@@ -87,8 +82,7 @@ final class RequestExecutor extends HttpRequestExecutor {
             ? super.execute(request, connection, informationCallback, context)
             : send(request, connection, informationCallback, context);
     if (opensTunnel && isTunnelRefused(request, response)) {
-      // Throw, because the HTTP client would otherwise return the proxy's refusal as if it were
-      // Vault's response.
+      // The HTTP client would return the proxy's refusal as if it were Vault's response.
       throw new ConnectException("the proxy returned " + response.getCode());
     }
     if (response.getCode() == 307) {
@@ -127,12 +121,9 @@ final class RequestExecutor extends HttpRequestExecutor {
    */
   private static ClassicHttpRequest leaderRequest(ClassicHttpRequest request, String path) {
     String prefix = request.getPath().substring(0, request.getPath().length() - path.length());
+    String leaderPath = prefix + VaultOperation.LEADER.path();
     BasicClassicHttpRequest leaderMessage =
-        new BasicClassicHttpRequest(
-            "GET",
-            request.getScheme(),
-            request.getAuthority(),
-            prefix + VaultOperation.LEADER.path());
+        new BasicClassicHttpRequest("GET", request.getScheme(), request.getAuthority(), leaderPath);
     leaderMessage.setAbsoluteRequestUri(!request.getRequestUri().startsWith("/"));
     leaderMessage.setHeaders(request.getHeaders());
     List.of("Content-Length", "Content-Type", "Expect", "Connection", "X-Vault-Token")
@@ -148,10 +139,7 @@ final class RequestExecutor extends HttpRequestExecutor {
     return Json.parseObject(new String(body, StandardCharsets.UTF_8)).orElse(Json.of());
   }
 
-  /**
-   * Returns whether the proxy refused the tunnel. A 407 doesn't count if the HTTP client will retry
-   * with the proxy's password.
-   */
+  /** A 407 isn't a refusal if the HTTP client will retry with the proxy's password. */
   private boolean isTunnelRefused(ClassicHttpRequest request, ClassicHttpResponse response) {
     boolean willLogInToProxy =
         response.getCode() == 407

@@ -37,7 +37,6 @@ public record RequestSender(
     return trustedHosts.settings();
   }
 
-  /** Returns the same sender with another deadline. */
   public RequestSender withDeadline(Instant replacement) {
     return new RequestSender(transport, trustedHosts, replacement, rateLimitWait, pin);
   }
@@ -59,11 +58,7 @@ public record RequestSender(
     T read(OpenResponse response) throws IOException;
   }
 
-  /**
-   * Sends a request and reads the response, whatever its status.
-   *
-   * @throws VaultException if there is no response, or if it redirects to an untrusted host
-   */
+  /** Returns the response, whatever its status. Throws if a redirect is untrusted. */
   public VaultResponse send(URI address, VaultRequest request)
       throws VaultException, InterruptedException {
     return send(address, request, OpenResponse::readAndClose);
@@ -75,13 +70,9 @@ public record RequestSender(
    */
   public int sendForStatus(URI address, VaultRequest request)
       throws VaultException, InterruptedException {
-    Reply<VaultResponse> reply =
-        sendOnce(
-            address,
-            request,
-            transport.newExchange(address, request),
-            openResponse -> openResponse.requireServingNode().readAndClose());
-    return reply.response().status();
+    Exchange exchange = transport.newExchange(address, request);
+    Reader<VaultResponse> reader = response -> response.requireServingNode().readAndClose();
+    return sendOnce(address, request, exchange, reader).response().status();
   }
 
   /** Sends a request and throws if the response is an error or isn't JSON. */
@@ -92,10 +83,8 @@ public record RequestSender(
   }
 
   /**
-   * Sends a request that changes the cluster, and distinguishes a clear failure from an unknown
-   * outcome, after which the request must not simply be repeated.
-   *
-   * @throws UnclearChangeException if the request failed, but the cluster may have been changed
+   * Sends a request that changes the cluster. Throws {@link UnclearChangeException} if it failed
+   * but may have been processed, because it must then not simply be repeated.
    */
   public void sendChange(URI address, VaultRequest request)
       throws IOException, InterruptedException {
@@ -111,10 +100,8 @@ public record RequestSender(
   }
 
   /**
-   * Sends a request and reads the response with {@code reader}.
-   *
-   * @param reader the function that reads the response. Unless it throws, it must close the
-   *     response, or return an object through which the caller closes it
+   * Sends a request. Unless {@code reader} throws, it must close the response, or return an object
+   * through which the caller closes it.
    */
   public <T> T send(URI firstAddress, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
@@ -174,11 +161,7 @@ public record RequestSender(
     return followRedirects(firstAddress, request, reader, _ -> false);
   }
 
-  /**
-   * Sends a request, and follows its redirects.
-   *
-   * @param isUnreachable selects the targets for which to fail at once, without trying to connect
-   */
+  /** Fails at once, without trying to connect, if a redirect's target {@code isUnreachable}. */
   private <T> T followRedirects(
       URI firstAddress, VaultRequest request, Reader<T> reader, Predicate<URI> isUnreachable)
       throws VaultException, InterruptedException {
@@ -307,12 +290,10 @@ public record RequestSender(
     }
   }
 
-  /** The outcome of a single HTTP request. */
   private sealed interface Reply<T> {
     OpenResponse response();
   }
 
-  /** A response that a {@link Reader} has turned into a value. */
   private record ValueReply<T>(OpenResponse response, T value) implements Reply<T> {}
 
   /** A 3xx response, which is already closed. */

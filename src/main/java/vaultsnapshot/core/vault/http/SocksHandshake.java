@@ -103,11 +103,9 @@ final class SocksHandshake {
   private void readReply() throws IOException {
     int code = readByteAfterVersion();
     if (code != 0) {
-      throw new ConnectException(
-          "the proxy returned "
-              + (code <= FAILURE_MESSAGES.size()
-                  ? "'" + FAILURE_MESSAGES.get(code - 1) + "'"
-                  : code));
+      boolean isKnown = code <= FAILURE_MESSAGES.size();
+      String reason = isKnown ? "'" + FAILURE_MESSAGES.get(code - 1) + "'" : String.valueOf(code);
+      throw new ConnectException("the proxy returned " + reason);
     }
     in.skipNBytes(1);
     int addressBytes =

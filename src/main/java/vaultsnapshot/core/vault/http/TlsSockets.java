@@ -38,20 +38,14 @@ public final class TlsSockets {
 
   private TlsSockets() {}
 
-  /**
-   * The peer closed a new connection without sending a byte, as a TCP balancer without nodes does.
-   */
+  /** The peer closed a new connection without a byte, as a TCP balancer without nodes does. */
   static final class ClosedSilently extends SSLHandshakeException {
     ClosedSilently(IOException cause) {
       super(cause.getMessage(), cause);
     }
   }
 
-  /**
-   * Returns the strategy for a client's connections.
-   *
-   * @param onCertificateRequest receives the address of a server that asks for a client certificate
-   */
+  /** {@code onCertificateRequest} receives each address that asks for a client certificate. */
   static TlsSocketStrategy newStrategy(VaultSettings settings, Consumer<URI> onCertificateRequest) {
     SSLContext context = newSslContext(settings.caCertificates(), settings.clientCertificate());
     TlsSocketStrategy jvmVerifierStrategy =
@@ -80,8 +74,7 @@ public final class TlsSockets {
             && ((BufferedSocket) socket).receivedBytes() == bytesBeforeHandshake) {
           throw new ClosedSilently(failure);
         }
-        // Rethrow as SSLHandshakeException, because only that type tells the caller that no request
-        // was sent.
+        // Only this exception type tells the caller that no request was sent.
         throw new SSLHandshakeException(failure.getMessage(), failure);
       }
     };
@@ -91,11 +84,8 @@ public final class TlsSockets {
       List<X509Certificate> caCertificates, Optional<ClientCertificate> clientCertificate) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      TrustManager verifier =
-          (caCertificates.isEmpty()
-                  ? trustManagers((KeyStore) null)
-                  : trustManagers(caCertificates))
-              [0];
+      KeyStore trustStore = caCertificates.isEmpty() ? null : trustStore(caCertificates);
+      TrustManager verifier = trustManagers(trustStore)[0];
       context.init(
           new KeyManager[] {new ReportingKeyManager(keyManager(clientCertificate))},
           new TrustManager[] {new ServerTrust((X509ExtendedTrustManager) verifier)},
@@ -119,13 +109,13 @@ public final class TlsSockets {
     return (X509KeyManager) factory.getKeyManagers()[0];
   }
 
-  private static TrustManager[] trustManagers(List<X509Certificate> caCertificates)
+  private static KeyStore trustStore(List<X509Certificate> caCertificates)
       throws GeneralSecurityException, IOException {
     KeyStore store = emptyStore();
     for (X509Certificate ca : caCertificates) {
       store.setCertificateEntry("ca-" + store.size(), ca);
     }
-    return trustManagers(store);
+    return store;
   }
 
   /** Returns trust managers for the CAs in {@code store}, or for the JVM's CAs if it is null. */
@@ -138,8 +128,7 @@ public final class TlsSockets {
   }
 
   private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-    // A PKCS12 store rejects a chain with a cross-signed or repeated intermediate, which Vault
-    // accepts.
+    // Unlike Vault, a PKCS12 store rejects a chain with a cross-signed or repeated intermediate.
     KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, NO_PASSWORD);
     return store;

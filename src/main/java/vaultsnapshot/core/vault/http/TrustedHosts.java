@@ -26,12 +26,8 @@ import vaultsnapshot.core.config.VaultSettings;
 public record TrustedHosts(VaultSettings settings) {
 
   /**
-   * Checks that the leader's address that a node reports is valid and trusted.
-   *
-   * @param messagePrefix the text with which error messages begin
-   * @param node the node that reports the address
-   * @return the addresses that can lead to the leader, as in {@link #addressesFor}
-   * @throws VaultException if the address is invalid or its host isn't trusted
+   * Returns the {@link #addressesFor} of the leader's {@code address} that {@code node} reports.
+   * Throws if that address is invalid or its host isn't trusted.
    */
   public List<URI> requireTrustedLeader(String messagePrefix, URI node, String address)
       throws VaultException {
@@ -40,12 +36,10 @@ public record TrustedHosts(VaultSettings settings) {
       leader = VaultAddressParser.parse(address);
     } catch (VaultAddressParser.UnusableAddressException unusableAddress) {
       // Don't quote an address with an @, because it can contain a password.
+      String quoted = address.contains("@") ? "" : address + " ";
       throw new VaultException(
           "%sthe leader's address %s%s. Correct api_addr in the leader's configuration"
-              .formatted(
-                  messagePrefix,
-                  address.contains("@") ? "" : address + " ",
-                  unusableAddress.getMessage()));
+              .formatted(messagePrefix, quoted, unusableAddress.getMessage()));
     }
     if (!leader.getScheme().equals(node.getScheme())) {
       throw new VaultException(
@@ -62,13 +56,10 @@ public record TrustedHosts(VaultSettings settings) {
   }
 
   /**
-   * Returns the addresses that can lead to a node that advertises the address {@code
-   * reportedAddress}.
-   *
-   * <p>Usually, that is only the reported address. But a node behind a gateway may be reported
-   * without the gateway's path prefix, because Vault's redirects drop the path of api_addr, and
-   * many clusters don't set a path there. For such an address, the result is all configured
-   * addresses that add a path to it.
+   * Returns the addresses that can lead to a node, which is usually only the reported one. But a
+   * node behind a gateway may be reported without the gateway's path prefix, because Vault's
+   * redirects drop the path of api_addr, and many clusters don't set a path there. The result is
+   * then all configured addresses that add a path to it.
    */
   public List<URI> addressesFor(URI reportedAddress) {
     URI address = normalized(reportedAddress);

@@ -6,11 +6,9 @@ import vaultsnapshot.core.errors.ConnectionHelp;
 
 /** Provides the advice that is appended to the error messages of failed Vault requests. */
 public final class VaultErrorHints {
-  /** The advice for a load balancer that also routes requests to standbys. */
   public static final String BALANCER_ADVICE =
       "If VAULT_ADDR is a load balancer, configure it to route only to the active node: use /v1/sys/health without standbyok as the health check";
 
-  /** The advice for a local port forward, such as kubectl's, that leads to a standby. */
   public static final String TUNNEL_ADVICE =
       "VAULT_ADDR is a local port that forwards to a standby. Forward it to the active node instead. On Kubernetes, run: kubectl port-forward service/vault-active 8200";
 
@@ -23,20 +21,14 @@ public final class VaultErrorHints {
   private static final String BODY_LIMIT_ADVICE =
       "Increase the request body limit of any gateway or load balancer in front of Vault (client_max_body_size in nginx), or max_request_size in Vault's listener";
 
-  /**
-   * The command that creates a periodic orphan token for the backup function. Such a token stays
-   * valid for as long as backups renew it.
-   */
+  /** Creates a periodic orphan token, which stays valid for as long as backups renew it. */
   public static final String CREATE_TOKEN_COMMAND =
       "vault token create -orphan -period=768h -policy=snapshot";
 
   private static final String INVALID_TOKEN_CAUSES =
       "The token has expired, was revoked, or belongs to another cluster";
 
-  /**
-   * The advice for an invalid token. OpenBao's error message doesn't say that the token is the
-   * cause.
-   */
+  /** OpenBao's error message doesn't say that the token is the cause. */
   public static final String INVALID_TOKEN_ADVICE =
       INVALID_TOKEN_CAUSES
           + ". On the command line, run 'vault login' again, and update or unset VAULT_TOKEN if it is set";
@@ -87,9 +79,7 @@ public final class VaultErrorHints {
 
   private VaultErrorHints() {}
 
-  /**
-   * Returns advice on how to fix an error, or an empty string if Vault's message is clear enough.
-   */
+  /** Returns how to fix an error, or an empty string if Vault's message is clear enough. */
   public static String adviceFor(VaultOperation operation, int status, String errorText) {
     if (operation.path().contains("/raft/") && isUnsupported(errorText)) {
       return NOT_RAFT_ADVICE;
@@ -146,11 +136,7 @@ public final class VaultErrorHints {
     };
   }
 
-  /**
-   * Adapts the advice for a 403 to where the token came from. Running 'vault login' only helps with
-   * a CLI user's own token, not with a token from the function's login or its Secrets Manager
-   * secret.
-   */
+  /** Adapts the advice for a 403, because 'vault login' only helps with a CLI user's token. */
   static String adaptToTokenOrigin(String hint, VaultRequest.TokenOrigin origin) {
     String cause = hint.equals(INVALID_TOKEN_ADVICE) ? INVALID_TOKEN_CAUSES : hint;
     return switch (origin) {

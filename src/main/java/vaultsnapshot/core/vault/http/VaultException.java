@@ -60,7 +60,6 @@ public sealed class VaultException extends ExplainedException {
     return outcome;
   }
 
-  /** Records a proven outcome, and returns this exception. */
   public VaultException setOutcome(Outcome provenOutcome) {
     outcome = provenOutcome;
     return this;
@@ -76,10 +75,7 @@ public sealed class VaultException extends ExplainedException {
     return isClientError(status);
   }
 
-  /**
-   * Returns whether this HTTP status rejects a request. With 408, 460 and 499, gateways report a
-   * timeout or a closed connection instead.
-   */
+  /** With 408, 460 and 499, gateways report a timeout or a closed connection instead. */
   public static boolean isClientError(int status) {
     return status / 100 == 4 && status != 408 && status != 460 && status != 499;
   }
@@ -89,16 +85,12 @@ public sealed class VaultException extends ExplainedException {
     return retryAfter;
   }
 
-  /** Records the part of the message that says what happened, and returns this exception. */
   public VaultException setMessageWithoutAdvice(String text) {
     messageWithoutAdvice = text;
     return this;
   }
 
-  /**
-   * Returns the message without its advice, for a caller that knows more about the cause. Returns
-   * empty if the advice must be kept.
-   */
+  /** Serves callers that know more about the cause. It is empty if the advice must be kept. */
   public Optional<String> messageWithoutAdvice() {
     return Optional.ofNullable(messageWithoutAdvice);
   }
@@ -141,10 +133,7 @@ public sealed class VaultException extends ExplainedException {
     }
   }
 
-  /**
-   * The upload of a snapshot for a restore broke off before its end, so the node has restored
-   * nothing.
-   */
+  /** The upload of a snapshot broke off before its end, so the node has restored nothing. */
   public static final class CutOff extends VaultException {
     public CutOff(String message, VaultException cause) {
       super(message, cause);

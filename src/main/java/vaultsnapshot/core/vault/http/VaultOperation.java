@@ -35,7 +35,6 @@ public enum VaultOperation {
   MOUNTS("secrets engines and auth methods", "sys/internal/ui/mounts", "read"),
   POLICIES("policies", "sys/policy", "read"),
   NAMESPACES("namespaces", "sys/namespaces?list=true", "list"),
-
   NODES("nodes", "sys/ha-status", "read"),
   PLUGINS("plugins", "sys/plugins/catalog", "read"),
   RUNNING_REQUESTS("in-flight requests", "sys/in-flight-req", "read"),
@@ -64,15 +63,11 @@ public enum VaultOperation {
     return joinedCapabilities.contains("update") ? "POST" : "GET";
   }
 
-  /** Returns whether the request or its response contains a snapshot. */
   boolean transfersSnapshot() {
     return this == SNAPSHOT || this == RESTORE || this == FORCE_RESTORE;
   }
 
-  /**
-   * Returns whether the request concerns the particular node that receives it, as a health check or
-   * an unseal does. Such a request must not be retried on another node.
-   */
+  /** Such a request concerns the node that receives it, so it must not be retried on another. */
   boolean isForOneNode() {
     return switch (this) {
       case HEALTH, SEAL_STATUS, LEADER, RUNNING_REQUESTS, METRICS -> true;
@@ -81,9 +76,7 @@ public enum VaultOperation {
     };
   }
 
-  /**
-   * Returns whether this is a data read, write or delete, of which a recovery can send thousands.
-   */
+  /** A recovery can send thousands of these requests. */
   boolean transfersData() {
     return this == READ_SECRET || this == WRITE_SECRET || this == DELETE;
   }
@@ -93,18 +86,14 @@ public enum VaultOperation {
     return switch (this) {
       // Use a short timeout, because the search for the active node waits for every node.
       case HEALTH, SEAL_STATUS, LEADER, FORWARDING -> Duration.ofSeconds(10);
-      // Allow more time, because a joining node waits for the leader's challenge before it
-      // responds.
+      // A joining node waits for the leader's challenge before it responds.
       case JOIN, BOOTSTRAP -> Duration.ofMinutes(2);
       default ->
           transfersSnapshot() ? settings.timeouts().firstByte() : settings.timeouts().stall();
     };
   }
 
-  /**
-   * Returns the prefix for an error message about this operation, such as "https://vault:8200
-   * (login): ".
-   */
+  /** Returns a text such as "https://vault:8200 (login): ". */
   public String errorPrefix(URI address) {
     return address + " (" + label + "): ";
   }
@@ -114,13 +103,7 @@ public enum VaultOperation {
     return "path \"" + path + "\" { capabilities = [\"" + joinedCapabilities + "\"] }";
   }
 
-  /**
-   * Returns the exception that says that a response came from a gateway or another server, and not
-   * from Vault.
-   *
-   * @param responseDescription a description of the response, such as "a web page"
-   * @param hasVaultResponded whether Vault has responded at this address before
-   */
+  /** {@code hasVaultResponded} says whether Vault has responded at this address before. */
   VaultException notFromVaultError(
       URI address, String responseDescription, boolean hasVaultResponded) {
     return new VaultException(
@@ -132,11 +115,7 @@ public enum VaultOperation {
                 ConnectionHelp.SEE_TROUBLESHOOTING));
   }
 
-  /**
-   * Returns the exception for a response that lacks some expected content.
-   *
-   * @param contentName the name of the missing content, such as "seal status"
-   */
+  /** Takes a noun for the missing content, such as "seal status". */
   public VaultException missingContentError(URI address, String contentName) {
     return new VaultException(
         "%sthe response has no %s. %s"

@@ -24,17 +24,15 @@ public record VaultRequest(
   private static final String REDACTED = "(redacted)";
   private static final Pattern UNICODE_ESCAPE = Pattern.compile("\\\\+u([0-9a-fA-F]{4})");
 
-  /**
-   * Where a request's token came from: the CLI's user, the Secrets Manager secret, or a login. The
-   * origin selects the advice if Vault rejects the token.
-   */
+  /** Where a token came from, which selects the advice if Vault rejects it. */
   public enum TokenOrigin {
     USER,
+    /** The Secrets Manager secret. */
     SECRET,
+    /** The function's own login. */
     LOGIN
   }
 
-  /** Returns a request without token and body. */
   public static VaultRequest of(VaultOperation operation) {
     return of(operation, operation.path());
   }
@@ -57,10 +55,6 @@ public record VaultRequest(
         operation, path, token, tokenOrigin, Optional.of(json), List.of(bodySecrets));
   }
 
-  /**
-   * Returns a copy of this request that also redacts the values in {@code moreSecrets} from error
-   * messages.
-   */
   VaultRequest withMoreSecrets(List<Secret> moreSecrets) {
     List<Secret> allSecrets = Stream.concat(secrets.stream(), moreSecrets.stream()).toList();
     return new VaultRequest(operation, path, token, tokenOrigin, body, allSecrets);

@@ -38,38 +38,26 @@ public record VaultResponse(
    * Throws if a gateway responded instead of Vault. Without this check, a gateway's login page
    * could look like a successful write, and its 403 like a missing Vault policy. The exception's
    * message leaves out the body, which can quote the request's headers.
-   *
-   * @param hasVaultResponded whether Vault has responded at this address before
    */
   VaultResponse requireFromVault(boolean hasVaultResponded) throws VaultException {
     boolean isWebPage =
         status / 100 == 2 && !body.isBlank() && !body.stripLeading().startsWith("{");
     boolean isRejection =
         GATEWAY_REJECTION_STATUSES.contains(status) && !hasErrorList() && !isNotFound();
-    if ((isWebPage || isRejection) && request.operation() != VaultOperation.WEB_PAGE) {
-      throw request
-          .operation()
-          .notFromVaultError(
-              address,
-              (isWebPage ? "a web page" : "status " + status) + senderSuffix,
-              hasVaultResponded)
-          .setStatus(status);
+    VaultOperation operation = request.operation();
+    if ((isWebPage || isRejection) && operation != VaultOperation.WEB_PAGE) {
+      String description = (isWebPage ? "a web page" : "status " + status) + senderSuffix;
+      throw operation.notFromVaultError(address, description, hasVaultResponded).setStatus(status);
     }
     return this;
   }
 
-  /**
-   * Returns whether the body looks like Vault's: a list of errors, or a JSON object with status
-   * 200. Such a response shows that the address leads to Vault.
-   */
+  /** Such a response shows that the address leads to Vault. */
   boolean looksLikeVault() {
     return hasErrorList() || (status == 200 && json().isPresent());
   }
 
-  /**
-   * Returns this response if it is a success. Throws if it is an error, or if the request awaits
-   * approval by a control group.
-   */
+  /** Throws if this is an error, or if the request awaits approval by a control group. */
   public VaultResponse requireSuccess() throws VaultException {
     if (status != 200 && status != 204) {
       throw toException();
@@ -83,24 +71,21 @@ public record VaultResponse(
   }
 
   /**
-   * Returns whether the response is wrapped. This client never requests response wrapping, so a
-   * wrapped response means that a control group holds the request. The text search comes first, to
-   * avoid parsing every response twice.
+   * This client never requests response wrapping, so a wrapped response means that a control group
+   * holds the request. The text search comes first, to avoid parsing every response twice.
    */
   private boolean isWrapped() {
     return body.contains("\"wrap_info\":{")
         && json().flatMap(json -> Json.object(json, "wrap_info")).isPresent();
   }
 
-  /** Returns an exception with Vault's message and a hint. */
   public VaultException toException() {
     if (isNonVaultError()) {
       return toException(VaultErrorHints.gatewayAdvice(request.operation(), address, status, body));
     }
     // Select the hint from the unredacted errors too, because redacting a short secret, such as
     // "of", can remove the words that a hint is matched on.
-    String unredactedErrors =
-        String.join("; ", Json.texts(json().orElseGet(JsonObject::new), "errors"));
+    String unredactedErrors = String.join("; ", Json.texts(json().orElse(Json.of()), "errors"));
     String hint =
         VaultErrorHints.adviceFor(request.operation(), status, describeErrors() + unredactedErrors);
     return toException(
@@ -153,25 +138,16 @@ public record VaultResponse(
         : new VaultException(message);
   }
 
-  /**
-   * Returns the exception for a response that lacks some expected content.
-   *
-   * @param contentName the name of the missing content, such as "seal status"
-   */
+  /** Takes a noun for the missing content, such as "seal status". */
   public VaultException missingContentError(String contentName) {
     return request.operation().missingContentError(address, contentName);
   }
 
-  /** Returns the body if it is a JSON object. */
   public Optional<JsonObject> json() {
     return Json.parseObject(body);
   }
 
-  /**
-   * Returns the {@code data} object of a successful response.
-   *
-   * @throws VaultException if the response is an error, or has no such object
-   */
+  /** Returns the {@code data} object. Throws if the response is an error, or has none. */
   public JsonObject requireData() throws VaultException {
     requireSuccess();
     return json()
@@ -198,22 +174,15 @@ public record VaultResponse(
         && hasErrorList();
   }
 
-  /**
-   * Returns whether the body has Vault's {@code errors} list, which may be empty. That shows that
-   * an error comes from Vault itself, not from a load balancer.
-   */
+  /** Vault's {@code errors} list, even if empty, shows that an error isn't a load balancer's. */
   public boolean hasErrorList() {
-    // Some gateways send an "errors" field too, but with objects in it, whereas Vault's has
-    // strings.
+    // Some gateways send an "errors" field too, but with objects in it instead of strings.
     return json()
         .filter(json -> json.has("errors") && Json.objects(json, "errors").isEmpty())
         .isPresent();
   }
 
-  /**
-   * Returns Vault's error messages in quotes and in one line, without the secrets of {@code
-   * request}.
-   */
+  /** Returns Vault's error messages in quotes and in one line, without the request's secrets. */
   private String describeErrors() {
     String errors =
         Json.texts(json().orElseGet(JsonObject::new), "errors").stream()
@@ -230,11 +199,8 @@ public record VaultResponse(
           ? "an error that doesn't come from Vault" + senderSuffix
           : "no error message from Vault";
     }
-    return "'%s'"
-        .formatted(
-            errors.length() > MAX_ERROR_LENGTH
-                ? errors.substring(0, MAX_ERROR_LENGTH) + "..."
-                : errors);
+    boolean isTooLong = errors.length() > MAX_ERROR_LENGTH;
+    return "'%s'".formatted(isTooLong ? errors.substring(0, MAX_ERROR_LENGTH) + "..." : errors);
   }
 
   /**

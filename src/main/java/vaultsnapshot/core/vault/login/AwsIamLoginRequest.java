@@ -71,21 +71,17 @@ public final class AwsIamLoginRequest {
         .toArray(Secret[]::new);
   }
 
-  /**
-   * Builds and signs the GetCallerIdentity request. Vault 1.6 or later and OpenBao accept all
-   * headers that the AWS SDK's signer adds.
-   */
+  /** Vault 1.6 or later and OpenBao accept all headers that the AWS SDK's signer adds. */
   private static SdkHttpRequest sign(
       Login.Aws login, AwsCredentialsIdentity credentials, Instant now) {
+    // Without a Region, the request goes to the global endpoint, which is signed for us-east-1.
+    URI globalEndpoint = URI.create("https://sts.amazonaws.com");
+    URI endpoint =
+        login.stsRegion().map(AwsIamLoginRequest::regionalEndpoint).orElse(globalEndpoint);
     SdkHttpRequest.Builder request =
         SdkHttpRequest.builder()
             .method(SdkHttpMethod.POST)
-            .uri(
-                login
-                    .stsRegion()
-                    .map(AwsIamLoginRequest::regionalEndpoint)
-                    .orElse(URI.create("https://sts.amazonaws.com"))
-                    .resolve("/"))
+            .uri(endpoint.resolve("/"))
             .putHeader("Content-Type", "application/x-www-form-urlencoded; charset=utf-8");
     login.serverId().ifPresent(id -> request.putHeader("X-Vault-AWS-IAM-Server-ID", id));
     return AwsV4HttpSigner.create()

@@ -32,12 +32,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
   private static final String LOCKOUT_ADVICE =
       "First, run 'vault read sys/locked-users' to see whether failed logins (five by default) have locked out the role or user. If so, wait for the lockout to end (15 minutes by default), or end it now with 'vault write -f sys/locked-users/MOUNT_ACCESSOR/unlock/ALIAS_IDENTIFIER'.";
 
-  /**
-   * Logs in and returns the token. A {@link Login.Token} needs no login, and is only checked not to
-   * be a response-wrapping token.
-   *
-   * @throws VaultException if Vault refused the login
-   */
+  /** A {@link Login.Token} needs no login, and is only checked not to be a wrapping token. */
   public VaultToken logIn(URI address, Login login) throws VaultException, InterruptedException {
     if (login instanceof Login.Token tokenLogin) {
       requireUnwrapped(address, tokenLogin.token());
@@ -70,11 +65,8 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
           ? response.toException(refusalAdvice(login, attempt, response))
           : response.toException();
     }
-    JsonObject auth =
-        response
-            .json()
-            .flatMap(json -> Json.object(json, "auth"))
-            .orElseThrow(() -> response.missingContentError("token"));
+    Optional<JsonObject> authJson = response.json().flatMap(json -> Json.object(json, "auth"));
+    JsonObject auth = authJson.orElseThrow(() -> response.missingContentError("token"));
     String token = Json.text(auth, "client_token").orElse("");
     if (token.isEmpty()) {
       throw new VaultException(
@@ -120,12 +112,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
         : VaultToken.Kind.USE_LIMITED;
   }
 
-  /**
-   * Rejects a response-wrapping token. This lookup doesn't consume the token, but any other request
-   * would.
-   *
-   * @throws VaultException if it is a wrapping token
-   */
+  /** This lookup doesn't consume a response-wrapping token, but any other request would. */
   private void requireUnwrapped(URI address, Secret token)
       throws VaultException, InterruptedException {
     JsonObject body = Json.of("token", token.value());
@@ -136,12 +123,7 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
     }
   }
 
-  /**
-   * An auth method's login request.
-   *
-   * @param whatToCheck the advice on what to check if Vault refuses the login, worded to follow
-   *     "Check "
-   */
+  /** A login request, and the advice if Vault refuses it, worded to follow "Check ". */
   private record Attempt(VaultRequest request, String whatToCheck) {}
 
   private Attempt prepareAttempt(Login login) throws VaultException {
@@ -201,9 +183,8 @@ public record LoginApi(RequestSender sender, Function<Login.Aws, JsonObject> aws
     for (String part : (mount + "/" + user).split("/", -1)) {
       if (List.of(".", "..").contains(part)) {
         throw new VaultException(
-            "In the Secrets Manager secret, 'mount' or 'username' contains the invalid path segment '"
-                + part
-                + "'. Correct it");
+            "In the Secrets Manager secret, 'mount' or 'username' contains the invalid path segment '%s'. Correct it"
+                .formatted(part));
       }
     }
     String path =

@@ -10,15 +10,9 @@ public sealed interface SessionEndResult {
    */
   record NotNeeded(String reason) implements SessionEndResult {}
 
-  /**
-   * The token from the Secrets Manager secret couldn't be renewed, so it will expire. The reason
-   * says what to change.
-   */
+  /** The stored token couldn't be renewed, so it will expire. The reason says what to change. */
   record NotRenewed(String reason) implements SessionEndResult {}
 
-  /**
-   * The revocation failed, so the token stays valid until it expires. The reason says what to
-   * change.
-   */
+  /** The token stays valid until it expires. The reason says what to change. */
   record Failed(String reason) implements SessionEndResult {}
 }

@@ -45,11 +45,7 @@ final class StsFailure {
         : failure;
   }
 
-  /**
-   * Returns an explanation if the login failed at STS, or empty if Vault itself rejected it.
-   *
-   * @param regionAdvice the advice on how to make the function and Vault use the same STS Region
-   */
+  /** Returns an explanation if the login failed at STS, or empty if Vault itself rejected it. */
   static Optional<VaultException> explain(VaultResponse response, String regionAdvice) {
     if (response.status() == 504) {
       return Optional.of(response.toException(STS_UNREACHABLE_ADVICE));
@@ -57,10 +53,9 @@ final class StsFailure {
     String errors = String.join("; ", Json.texts(response.json().orElse(Json.of()), "errors"));
     // Vault retries STS's 429 and 5xx responses, and then reports them like a failed connection.
     if (errors.contains("error making request")) {
-      return Optional.of(
-          retryableError(
-              response,
-              "Vault couldn't reach AWS STS to verify the login, or STS was unavailable. If this persists, allow outbound HTTPS from every Vault node to STS, and check the auth mount's sts_endpoint. See docs/setup/login.md"));
+      String advice =
+          "Vault couldn't reach AWS STS to verify the login, or STS was unavailable. If this persists, allow outbound HTTPS from every Vault node to STS, and check the auth mount's sts_endpoint. See docs/setup/login.md";
+      return Optional.of(retryableError(response, advice));
     }
     Matcher stsError = STS_ERROR_PATTERN.matcher(errors);
     if (!stsError.find()) {
@@ -69,9 +64,8 @@ final class StsFailure {
     int status = Integer.parseInt(stsError.group(1));
     String code = Optional.ofNullable(stsError.group(2)).orElse("");
     if (status >= 500 || status == 429 || THROTTLING_CODES.contains(code)) {
-      return Optional.of(
-          retryableError(
-              response, "AWS STS is throttling requests or is unavailable. Try again later"));
+      String advice = "AWS STS is throttling requests or is unavailable. Try again later";
+      return Optional.of(retryableError(response, advice));
     }
     return Optional.of(
         switch (code) {
@@ -86,10 +80,7 @@ final class StsFailure {
         });
   }
 
-  /**
-   * Returns a failure that callers may retry. Unlike a password login, an {@code aws} login can be
-   * repeated without locking anybody out.
-   */
+  /** Unlike a password login, an {@code aws} login can be repeated without a lockout. */
   private static VaultException retryableError(VaultResponse response, String hint) {
     return VaultException.retryable(response.toException(hint).getMessage());
   }

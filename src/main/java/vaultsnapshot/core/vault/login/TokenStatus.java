@@ -87,15 +87,11 @@ public record TokenStatus(
     return Json.wholeNumber(data, name).orElse(0L);
   }
 
-  /** Returns whether the token has a use limit ({@code num_uses}). */
   public boolean hasUseLimit() {
     return remainingUses != 0;
   }
 
-  /**
-   * Returns why backups that reuse this token will eventually stop, and what to do about it.
-   * Returns empty if the token can stay valid indefinitely.
-   */
+  /** Returns why backups that reuse this token will eventually stop, if so, and what to do. */
   public Optional<String> reuseProblem() {
     if (hasUseLimit()) {
       return Optional.of(

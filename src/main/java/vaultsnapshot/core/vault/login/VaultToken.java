@@ -11,16 +11,11 @@ public record VaultToken(Secret value, Kind kind) {
     SERVICE,
     /** A use-limited token from a login. Vault revokes it after its last use. */
     USE_LIMITED,
-    /**
-     * A batch token from a login. It is left to expire, because Vault refuses to revoke it (400).
-     */
+    /** A batch token from a login. It is left to expire: Vault refuses to revoke it (400). */
     BATCH,
     /** A token that the user gave to the CLI, which doesn't revoke it. */
     FROM_USER,
-    /**
-     * A token that is stored in the Secrets Manager secret. Every backup reuses it, so the function
-     * doesn't revoke it.
-     */
+    /** A token in the Secrets Manager secret. Every backup reuses it, so it isn't revoked. */
     FROM_SECRET
   }
 
