@@ -116,6 +116,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
    */
   private SessionEndResult revoke() throws InterruptedException {
     Instant now = Instant.now();
+    // Leave half of the time for the retry.
     Duration halfRemaining = Duration.between(now, vault.sender().deadline()).dividedBy(2);
     SessionEndResult result = withDeadline(now.plus(halfRemaining)).revokeAtNode();
     if (result instanceof SessionEndResult.Failed) {

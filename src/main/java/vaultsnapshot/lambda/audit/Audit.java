@@ -15,7 +15,6 @@ import vaultsnapshot.core.archive.SealFingerprint;
 import vaultsnapshot.core.backup.Backup;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.ReplicationStatus;
-import vaultsnapshot.core.catalog.RetentionTier;
 import vaultsnapshot.core.catalog.SharedPrefixCheck;
 import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotExpiry;
@@ -28,7 +27,9 @@ import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
+import vaultsnapshot.lambda.audit.AuditRecord.AuditedSpareKey;
 import vaultsnapshot.lambda.audit.AuditRecord.Loss;
+import vaultsnapshot.lambda.audit.ReadBackCheck.Contents;
 import vaultsnapshot.lambda.audit.ReadBackCheck.TrackedSnapshot;
 import vaultsnapshot.lambda.check.BucketCheck;
 import vaultsnapshot.lambda.check.SetupReport;
@@ -55,10 +56,7 @@ public final class Audit {
   private final SnapshotCatalog catalog;
   private final StorageSettings settings;
   private final Optional<String> replicaArn;
-
   private final ProblemList problems;
-  private Optional<AuditRecord> previousRecord = Optional.empty();
-  private Optional<ReplicationStatus> replication = Optional.empty();
 
   /**
    * Creates an audit, to be run once, which ends by the catalog's deadline. {@code replicaArn} is
@@ -74,8 +72,8 @@ public final class Audit {
   }
 
   /**
-   * Returns the age of the newest scheduled snapshot. Manual snapshots are ignored, because they
-   * don't show that the schedule works.
+   * Returns the age of the newest scheduled snapshot. Manual snapshots count only if there are no
+   * others, because they don't show that the schedule works.
    */
   public SnapshotAge readAge() throws IOException, InterruptedException {
     List<ListedSnapshot> snapshots = catalog.readListing().scheduledOrElseManual();
@@ -89,7 +87,7 @@ public final class Audit {
 
   /** Runs all checks. Throws if the bucket can't be listed. */
   public AuditReport run() throws IOException, InterruptedException {
-    return run(true);
+    return run(/* storesRecord= */ true);
   }
 
   /**
@@ -97,23 +95,52 @@ public final class Audit {
    * record would mark problems as known, so that the next real audit would send no alert.
    */
   public AuditReport runWithoutRecord() throws IOException, InterruptedException {
-    return run(false);
+    return run(/* storesRecord= */ false);
   }
 
   private AuditReport run(boolean storesRecord) throws IOException, InterruptedException {
     SnapshotListing listing = catalog.readListing();
     AuditRecords records = new AuditRecords(catalog, listing);
     AuditRecords.EarlierAudits earlierAudits = records.read(now(), problems);
-    previousRecord = earlierAudits.previousRecord();
-    previousRecord.ifPresent(problems::markAsKnown);
+    Optional<AuditRecord> previous = earlierAudits.previousRecord();
+    previous.ifPresent(problems::markAsKnown);
 
-    ReadBackCheck readBack =
-        new ReadBackCheck(
-            catalog.withDeadline(catalog.bucket().deadline().minus(TIME_TO_STORE_RECORD)),
-            log,
-            clock);
-    AuditRecord record = runChecks(listing, earlierAudits, readBack);
+    List<TrackedSnapshot> snapshots = pairWithRecord(listing.snapshots(), previous);
+    checkListing(listing, snapshots);
+    checkSharedPrefixAndKmsKeys(snapshots);
+    problems.tryCheck("incomplete uploads", this::checkUploads);
+    checkBucket();
+    Optional<ReplicationStatus> replication = checkReplication(listing, previous);
+    List<Loss> losses = checkRetention(listing, earlierAudits);
+    snapshots = new TagCheck(catalog, listing, now(), problems, log).run(snapshots);
+    List<AuditedSpareKey> knownSpareKeys = previous.map(AuditRecord::spareKeys).orElse(List.of());
+    SpareKeyCheck spareKeyCheck = new SpareKeyCheck(catalog.bucket(), knownSpareKeys, problems);
+    spareKeyCheck.checkObjects(now());
+    ReadBackCheck.Result readBack = readBack(snapshots, previous);
 
+    // If this audit couldn't read the newest snapshot, use what an earlier one has read.
+    Optional<Contents> contents = readBack.newestContents();
+    Optional<SealFingerprint> seal =
+        contents.map(Contents::seal).or(() -> previous.flatMap(AuditRecord::seal));
+    seal.ifPresent(spareKeyCheck::checkMatchesNewestSnapshot);
+    List<String> earlierParts = previous.map(AuditRecord::unknownContent).orElse(List.of());
+    List<String> unrecognizedParts = contents.map(Contents::unrecognizedParts).orElse(earlierParts);
+    reportUnrecognized(unrecognizedParts);
+
+    AuditRecord record =
+        new AuditRecord(
+            now(),
+            readBack.entries(),
+            losses,
+            problems.texts(),
+            problems.codedProblems(),
+            spareKeyCheck.recordEntries(),
+            seal,
+            unrecognizedParts,
+            replication,
+            Optional.of(Version.NUMBER),
+            settings.retentionDays().map(RetentionDays::text),
+            readBack.postponed());
     if (storesRecord && earlierAudits.mayStoreRecord()) {
       problems.tryCheck(records.prefix(), () -> records.store(record));
     }
@@ -126,38 +153,8 @@ public final class Audit {
         readBack.postponedCount());
   }
 
-  /** Adds each check's findings to {@link #problems}, and returns the record for the next audit. */
-  private AuditRecord runChecks(
-      SnapshotListing listing, AuditRecords.EarlierAudits earlierAudits, ReadBackCheck readBack)
+  private void checkListing(SnapshotListing listing, List<TrackedSnapshot> snapshots)
       throws InterruptedException {
-    checkListing(listing);
-    checkBucket();
-    problems.tryCheck(REPLICATION_SUBJECT, () -> checkReplication(listing));
-    List<Loss> losses = checkRetention(listing, earlierAudits);
-    List<TrackedSnapshot> snapshots = checkTags(listing);
-    SpareKeyCheck spareKeyCheck = checkSpareKeys();
-    List<AuditedSnapshot> auditedSnapshots = verifySnapshots(snapshots, readBack);
-    // These two checks use what the verification has read from the newest snapshot.
-    Optional<SealFingerprint> seal = checkSeal(listing, readBack, spareKeyCheck);
-    List<String> unknownContent = checkUnknownContent(listing, readBack);
-
-    return new AuditRecord(
-        now(),
-        auditedSnapshots,
-        losses,
-        problems.texts(),
-        problems.codedProblems(),
-        spareKeyCheck.recordEntries(),
-        seal,
-        unknownContent,
-        replication,
-        Optional.of(Version.NUMBER),
-        settings.retentionDays().map(RetentionDays::text),
-        readBack.postponedReads());
-  }
-
-  private void checkListing(SnapshotListing listing) throws InterruptedException {
-    List<ListedSnapshot> snapshots = listing.snapshots();
     if (snapshots.isEmpty()) {
       problems.add(
           ProblemCode.NO_SNAPSHOT,
@@ -166,8 +163,7 @@ public final class Audit {
     }
     SnapshotExpiry expiry =
         new SnapshotExpiry(catalog, listing, settings.retentionDays().orElseThrow());
-    List<TrackedSnapshot> trackedSnapshots = pairWithRecord(snapshots, previousRecord);
-    for (TrackedSnapshot snapshot : trackedSnapshots) {
+    for (TrackedSnapshot snapshot : snapshots) {
       checkReceipt(snapshot, expiry);
     }
     for (ListedSnapshot listed : listing.misdatedSnapshots()) {
@@ -177,7 +173,7 @@ public final class Audit {
           "This snapshot is dated in the future: the time in its name is later than its upload at %s. Commands and alarms ignore this snapshot, and it never expires. Delete it, and check the clock of the machine that uploaded it."
               .formatted(listed.storedAt()));
     }
-    snapshots.stream()
+    listing.snapshots().stream()
         .filter(ListedSnapshot::isArchived)
         .map(ListedSnapshot::storageClass)
         .distinct()
@@ -185,17 +181,19 @@ public final class Audit {
             problems.add(
                 ProblemCode.SNAPSHOT_ARCHIVED,
                 catalog.keyPrefix(),
-                List.of(storageClass),
+                /* facts= */ List.of(storageClass),
                 "Some snapshots are in the storage class %s. A restore must wait hours for them, and the backup audit can't verify them. Remove the lifecycle rule that moves them."
                     .formatted(storageClass)));
-    Consumer<String> reportSharedPrefix =
-        problem -> problems.add(ProblemCode.SHARED_PREFIX, catalog.keyPrefix(), problem);
-    RecentKmsKeyCheck kmsKeyCheck = new RecentKmsKeyCheck(catalog, trackedSnapshots, problems);
-    problems.tryCheck(
-        catalog.keyPrefix(),
-        () ->
-            new SharedPrefixCheck(catalog).findProblem(kmsKeyCheck).ifPresent(reportSharedPrefix));
-    problems.tryCheck("incomplete uploads", this::checkUploads);
+  }
+
+  /** Both checks need the recent snapshots' metadata, so they share their requests. */
+  private void checkSharedPrefixAndKmsKeys(List<TrackedSnapshot> snapshots)
+      throws InterruptedException {
+    String prefix = catalog.keyPrefix();
+    SharedPrefixCheck check = new SharedPrefixCheck(catalog);
+    RecentKmsKeyCheck lookup = new RecentKmsKeyCheck(catalog, snapshots, problems);
+    Consumer<String> report = problem -> problems.add(ProblemCode.SHARED_PREFIX, prefix, problem);
+    problems.tryCheck(prefix, () -> check.findProblem(lookup).ifPresent(report));
   }
 
   private void checkReceipt(TrackedSnapshot snapshot, SnapshotExpiry expiry)
@@ -205,28 +203,25 @@ public final class Audit {
     if (!listed.hasReceipt()
         && name.scheduledAt().plus(Backup.MAX_RUN_TIME).isBefore(now())
         && !isExpiring(snapshot, expiry)) {
+      Optional<String> detail =
+          name.label().map(text -> ",\"detail\":{\"label\":\"" + text + "\"}");
       problems.add(
           ProblemCode.RECEIPT_MISSING,
           name.key(),
           "An interrupted backup stored this snapshot but no receipt (.json metadata file). You can restore the snapshot without it. To create the receipt and clear this warning, invoke the snapshot function with {\"time\":\"%s\"%s}"
-              .formatted(
-                  name.scheduledAt(),
-                  name.label().map(",\"detail\":{\"label\":\"%s\"}"::formatted).orElse("")));
+              .formatted(name.scheduledAt(), detail.orElse("")));
     }
   }
 
   /**
-   * Returns whether a snapshot is tagged to expire, and has expired according to this audit or the
-   * previous one. An expired snapshot can take the place of a deleted weekly or monthly one before
-   * S3 removes it.
+   * The previous audit's opinion counts too, because an expired snapshot seems to be retained again
+   * if it replaces a deleted weekly or monthly one before S3 removes it.
    */
   private static boolean isExpiring(TrackedSnapshot snapshot, SnapshotExpiry expiry)
       throws InterruptedException {
     SnapshotName name = snapshot.listed().name();
-    boolean wasRecordedAsExpiring =
-        snapshot.audited().tag().equals(Optional.of(RetentionTier.HOURLY.tagValue()));
-    return (wasRecordedAsExpiring || expiry.mayBeTaggedToExpire(name))
-        && expiry.isTaggedToExpire(name);
+    boolean mayHaveExpired = snapshot.audited().isExpiring() || expiry.mayBeTaggedToExpire(name);
+    return mayHaveExpired && expiry.isTaggedToExpire(name);
   }
 
   private void checkUploads() throws IOException, InterruptedException {
@@ -235,7 +230,7 @@ public final class Audit {
         problems.add(
             ProblemCode.INCOMPLETE_UPLOAD,
             upload.key(),
-            List.of(upload.uploadId()),
+            /* facts= */ List.of(upload.uploadId()),
             "An upload that began at %s was never completed, and you pay for its parts. To delete them, run: aws s3api abort-multipart-upload --bucket %s --key %s --upload-id %s"
                 .formatted(
                     upload.initiated(),
@@ -255,33 +250,29 @@ public final class Audit {
     }
   }
 
-  private void checkReplication(SnapshotListing listing) throws IOException, InterruptedException {
+  private Optional<ReplicationStatus> checkReplication(
+      SnapshotListing listing, Optional<AuditRecord> previous) throws InterruptedException {
     if (replicaArn.isEmpty()) {
-      return;
+      return Optional.empty();
     }
-    // S3 doesn't say when replication was turned on, so use the time of the first audit that saw
-    // this replica.
-    Instant expectedSince =
-        previousRecord
-            .flatMap(AuditRecord::copy)
-            .filter(known -> known.replica().equals(replicaArn.get()))
-            .map(ReplicationStatus::expectedSince)
-            .orElse(now());
-    // Set the replication status before asking S3, so that the audit's record keeps the start time
-    // even if the request fails.
-    replication =
-        Optional.of(
-            new ReplicationStatus(
-                replicaArn.get(), expectedSince, ReplicationStatus.State.WAITING));
-    replication =
-        Optional.of(
-            ReplicationStatus.check(catalog, listing, replicaArn.get(), expectedSince, now()));
-    List<String> facts = List.of(replicaArn.get(), RecordJson.jsonName(replication.get().state()));
-    replication
-        .get()
-        .problem()
-        .ifPresent(
-            problem -> problems.add(ProblemCode.REPLICATION, REPLICATION_SUBJECT, facts, problem));
+    String arn = replicaArn.get();
+    // S3 doesn't say when replication was turned on, so use the first audit that saw this replica.
+    Optional<ReplicationStatus> known =
+        previous.flatMap(AuditRecord::copy).filter(status -> status.replica().equals(arn));
+    Instant since = known.map(ReplicationStatus::expectedSince).orElse(now());
+    try {
+      ReplicationStatus status = ReplicationStatus.check(catalog, listing, arn, since, now());
+      List<String> facts = List.of(arn, RecordJson.jsonName(status.state()));
+      status
+          .problem()
+          .ifPresent(
+              text -> problems.add(ProblemCode.REPLICATION, REPLICATION_SUBJECT, facts, text));
+      return Optional.of(status);
+    } catch (IOException | RuntimeException failure) {
+      problems.addFailedCheck(REPLICATION_SUBJECT, failure);
+      // The audit's record must keep the start time.
+      return Optional.of(new ReplicationStatus(arn, since, ReplicationStatus.State.WAITING));
+    }
   }
 
   private List<Loss> checkRetention(
@@ -298,48 +289,22 @@ public final class Audit {
     return losses;
   }
 
-  private List<TrackedSnapshot> checkTags(SnapshotListing listing) throws InterruptedException {
-    return new TagCheck(catalog, listing, now(), problems, log)
-        .run(pairWithRecord(listing.snapshots(), previousRecord));
-  }
+  private ReadBackCheck.Result readBack(
+      List<TrackedSnapshot> snapshots, Optional<AuditRecord> previous) throws InterruptedException {
+    Instant deadline = catalog.bucket().deadline().minus(TIME_TO_STORE_RECORD);
+    ReadBackCheck check = new ReadBackCheck(catalog.withDeadline(deadline), log, clock);
+    ReadBackCheck.Result readBack = check.run(snapshots, previous.flatMap(AuditRecord::postponed));
 
-  private SpareKeyCheck checkSpareKeys() throws InterruptedException {
-    SpareKeyCheck spareKeyCheck =
-        new SpareKeyCheck(
-            catalog.bucket(),
-            previousRecord.map(AuditRecord::spareKeys).orElse(List.of()),
-            problems);
-    spareKeyCheck.checkObjects(now());
-    return spareKeyCheck;
-  }
-
-  private List<AuditedSnapshot> verifySnapshots(
-      List<TrackedSnapshot> snapshots, ReadBackCheck readBack) throws InterruptedException {
-    List<AuditedSnapshot> auditedSnapshots =
-        readBack.run(snapshots, previousRecord.flatMap(AuditRecord::postponed));
-    auditedSnapshots.forEach(this::reportDefectIfAny);
+    for (AuditedSnapshot entry : readBack.entries()) {
+      entry.defect().ifPresent(defect -> reportDefect(entry, defect));
+    }
     if (readBack.keysRead().isEmpty() && readBack.postponedCount() > 0) {
       problems.add(
           ProblemCode.CHECK_FAILED,
           "verification",
           "The audit verified no snapshot, because its other checks used all its time. S3 may have been slow. Start another audit, or run: vault-snapshot verify");
     }
-    return auditedSnapshots;
-  }
-
-  /** Checks that a spare key fits the newest seal that any audit has read, and returns it. */
-  private Optional<SealFingerprint> checkSeal(
-      SnapshotListing listing, ReadBackCheck readBack, SpareKeyCheck spareKeyCheck) {
-    Optional<SealFingerprint> seal =
-        newestSnapshotName(listing)
-            .flatMap(readBack::seal)
-            .or(() -> previousRecord.flatMap(AuditRecord::seal));
-    seal.ifPresent(spareKeyCheck::checkMatchesNewestSnapshot);
-    return seal;
-  }
-
-  private static Optional<SnapshotName> newestSnapshotName(SnapshotListing listing) {
-    return listing.snapshots().stream().map(ListedSnapshot::name).findFirst();
+    return readBack;
   }
 
   /** Pairs each snapshot with its entry in the previous audit's record. */
@@ -357,38 +322,25 @@ public final class Audit {
   }
 
   /** Every audit reports a defect again, until the snapshot is gone or passes a later read. */
-  private void reportDefectIfAny(AuditedSnapshot snapshot) {
-    if (snapshot.defect().orElse("").startsWith(ReadBackCheck.TOO_LARGE_PREFIX)) {
-      problems.add(
-          ProblemCode.SNAPSHOT_TOO_LARGE, catalog.keyPrefix(), ReadBackCheck.TOO_LARGE_MESSAGE);
+  private void reportDefect(AuditedSnapshot snapshot, String defect) {
+    ProblemCode code = ReadBackCheck.codeOf(defect);
+    if (code == ProblemCode.SNAPSHOT_TOO_LARGE) {
+      problems.add(code, catalog.keyPrefix(), ReadBackCheck.TOO_LARGE_MESSAGE);
     } else {
-      List<String> facts = List.of(snapshot.storedAt().toString());
-      snapshot
-          .defect()
-          .ifPresent(
-              defect -> problems.add(ReadBackCheck.codeOf(defect), snapshot.key(), facts, defect));
+      problems.add(code, snapshot.key(), List.of(snapshot.storedAt().toString()), defect);
     }
   }
 
-  /**
-   * Reports and returns the newest snapshot's unrecognized content. The subject is the cluster's S3
-   * prefix, because with the snapshot's key, the problem would count as new every day.
-   */
-  private List<String> checkUnknownContent(SnapshotListing listing, ReadBackCheck readBack) {
-    List<String> unknownContent =
-        newestSnapshotName(listing)
-            .flatMap(readBack::unknownContent)
-            .or(() -> previousRecord.map(AuditRecord::unknownContent))
-            .orElse(List.of());
-    if (!unknownContent.isEmpty()) {
+  /** With the snapshot's key as its subject, the problem would count as new every day. */
+  private void reportUnrecognized(List<String> parts) {
+    if (!parts.isEmpty()) {
       problems.add(
           ProblemCode.UNKNOWN_CONTENT,
           catalog.keyPrefix(),
-          unknownContent,
+          parts,
           "The newest snapshot has content that this release of vault-snapshot doesn't recognize: %s. Backups continue, but the CLI may be unable to open them. Upgrade the stack and the CLI (docs/reference/versions.md)."
-              .formatted(String.join(", ", unknownContent)));
+              .formatted(String.join(", ", parts)));
     }
-    return unknownContent;
   }
 
   private Instant now() {

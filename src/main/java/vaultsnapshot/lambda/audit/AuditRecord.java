@@ -9,6 +9,7 @@ import vaultsnapshot.core.catalog.LastAudit;
 import vaultsnapshot.core.catalog.ListedSnapshot;
 import vaultsnapshot.core.catalog.ReplicationStatus;
 import vaultsnapshot.core.catalog.Retention;
+import vaultsnapshot.core.catalog.RetentionTier;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Json;
@@ -20,7 +21,7 @@ import vaultsnapshot.core.text.RecordJson;
  * as {@link LastAudit}.
  *
  * @param snapshots all snapshots that were in the bucket
- * @param losses the premature deletions of snapshots that are recent enough to be undone in S3
+ * @param losses the premature deletions that S3 can still undo
  * @param problems the texts of the reported problems, which the CLI shows. Releases up to 0.10 also
  *     tell by them which problems are new
  * @param codedProblems the same problems without wording, by which the next audit tells which are
@@ -30,7 +31,7 @@ import vaultsnapshot.core.text.RecordJson;
  * @param unknownContent the content of that snapshot that the function didn't recognize
  * @param copy the status of S3 replication; absent if the stack has no replica bucket
  * @param toolVersion the function's version; absent in records that the earliest version wrote
- * @param retention the value of RetentionDays; absent in the records of earlier versions
+ * @param retention the text of RetentionDays; absent in the records of earlier versions
  * @param postponed the snapshots that the audit had no time to verify, if any
  */
 record AuditRecord(
@@ -53,17 +54,25 @@ record AuditRecord(
    * @param newest whether the newest snapshot is among them
    * @param older the S3 keys of the others, in the order in which they were to be read
    */
-  record Postponed(boolean newest, List<String> older) {}
+  record Postponed(boolean newest, List<String> older) {
+    static Optional<Postponed> of(List<String> keys, String newestKey) {
+      List<String> older = keys.stream().filter(key -> !key.equals(newestKey)).toList();
+      Postponed postponed = new Postponed(keys.contains(newestKey), older);
+      return keys.isEmpty() ? Optional.empty() : Optional.of(postponed);
+    }
+  }
 
   /**
    * A snapshot that an audit has seen.
    *
    * @param storedAt when S3 stored the object. A different time shows that the object was replaced
    * @param verifiedAt when an audit last read the snapshot; absent if none has
-   * @param tag the snapshot's retention tag, the tag that it was about to get, or a tag that says
-   *     how much longer it was to stay; absent if its retention period hadn't expired, or was
-   *     extended again. Releases up to 0.10 recorded the name of its tier in that case
-   * @param tagReadAt when an audit last read the tag, or 1970 if it reported a problem with it
+   * @param tag what {@link TagCheck} expects of the snapshot: an expiry tag such as {@code hourly}
+   *     if S3 may delete it before the next audit, one such as {@code until-2028-01-31} if it must
+   *     be kept longer, and absent within its retention period. Releases up to 0.10 also stored the
+   *     names of the other tiers
+   * @param tagReadAt when an audit last read the tag. {@link TagReadStatus} stores a problem as
+   *     1970
    * @param defect the problem that the last verification found; absent if the snapshot was good
    */
   record AuditedSnapshot(
@@ -98,7 +107,13 @@ record AuditRecord(
 
     /** Returns a listing entry with only the fields that {@link Retention} needs. */
     ListedSnapshot toListed(SnapshotName name) {
-      return new ListedSnapshot(name, storedAt, 0, "", true);
+      return new ListedSnapshot(
+          name, storedAt, /* sizeBytes= */ 0, /* storageClass= */ "", /* hasReceipt= */ true);
+    }
+
+    /** The expiry tag of every scheduled snapshot is {@code hourly}, whatever its tier. */
+    boolean isExpiring() {
+      return tag.equals(Optional.of(RetentionTier.HOURLY.tagValue()));
     }
 
     AuditedSnapshot withTag(Optional<String> newTag, Optional<Instant> readAt) {

@@ -37,7 +37,7 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing listing) {
   /** Reads the state that earlier audits saved in S3, and reports a problem if that fails. */
   EarlierAudits read(Instant now, ProblemList problems) throws InterruptedException {
     try {
-      return new EarlierAudits(readNewest(), wasPrefixDeleted(), true);
+      return new EarlierAudits(readNewest(), wasPrefixDeleted(), /* mayStoreRecord= */ true);
     } catch (IOException | RuntimeException failure) {
       boolean startsNewHistory = isNewestRecordOlderThan(now.minus(MAX_RETRY_PERIOD));
       String consequence =
@@ -49,7 +49,8 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing listing) {
           prefix(),
           consequence.formatted(MAX_RETRY_PERIOD.toDays()) + " Cause: ",
           failure);
-      return new EarlierAudits(Optional.empty(), false, startsNewHistory);
+      return new EarlierAudits(
+          Optional.empty(), /* wasPrefixDeleted= */ false, /* mayStoreRecord= */ startsNewHistory);
     }
   }
 
@@ -101,7 +102,7 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing listing) {
     return catalog.keyPrefix() + "audit/";
   }
 
-  /** Returns the S3 keys of all audit records, oldest first. */
+  /** Returns the S3 keys of the marker object, which is dated 1970, and then of the records. */
   private List<String> recordKeys() {
     return listing.auditRecordKeys();
   }

@@ -52,8 +52,9 @@ record LostSnapshotSearch(
   /**
    * Returns the lost snapshots that the last audit's record lists, or whose receipts still exist.
    *
-   * @param otherLostKeys the result of {@link #findInVersionHistory}. Those snapshots affect their
-   *     neighbors' periods
+   * @param otherLostKeys the result of {@link #findInVersionHistory}, which must run first. A
+   *     snapshot's retention period depends on which others existed, such as an earlier one that
+   *     day
    */
   List<String> findByRecordAndReceipts(Set<String> otherLostKeys) {
     Map<SnapshotName, AuditedSnapshot> missingByName = missingSnapshots(otherLostKeys);
@@ -61,7 +62,8 @@ record LostSnapshotSearch(
     // Calculate the periods as if nothing had been deleted.
     List<ListedSnapshot> allSnapshots = new ArrayList<>(listing.snapshots());
     missingByName.forEach((name, entry) -> allSnapshots.add(entry.toListed(name)));
-    // A snapshot may have expired just before RetentionDays was raised.
+    // A snapshot may have expired just before RetentionDays was raised. Unlike in
+    // shortestRetentionSince, an unknown earlier setting counts as unchanged.
     RetentionDays shorterDays =
         previousRecord
             .flatMap(LostSnapshotSearch::retentionDaysOf)
@@ -107,7 +109,7 @@ record LostSnapshotSearch(
   /**
    * Returns whether a lifecycle rule, rather than a person, may have deleted a missing snapshot.
    *
-   * @param recordedTag the tag that {@link TagCheck} recorded in the last audit
+   * @param recordedTag see {@link AuditedSnapshot#tag}
    */
   private boolean mayHaveExpired(RetentionPeriod period, Optional<String> recordedTag) {
     if (isTooYoungForLifecycleRule(period)) {
@@ -117,7 +119,7 @@ record LostSnapshotSearch(
       return true;
     }
 
-    // A calculated period can shift when S3 deletes a neighbor, so it gets a day of slack.
+    // A snapshot's period can change when S3 deletes the one before or after it, so allow a day.
     Instant nowWithSlack = now.plus(RetentionCheck.AUDIT_INTERVAL);
     if (recordedTag.isEmpty()) {
       return !period.end().isAfter(nowWithSlack);
@@ -125,7 +127,7 @@ record LostSnapshotSearch(
     String tag = recordedTag.get();
     Instant expiryTime =
         RetentionTag.expiryTimeOf(tag, period.snapshot().storedAt(), retentionDays);
-    // A tag that keeps the snapshot, such as until-2028-01-31, can't shift.
+    // A tag that keeps the snapshot, such as until-2028-01-31, has a fixed date.
     boolean keepsSnapshot = !RetentionTier.isExpiryTagValue(tag);
     return !expiryTime.isAfter(keepsSnapshot ? now : nowWithSlack);
   }
@@ -147,6 +149,7 @@ record LostSnapshotSearch(
     if (previousRecord.isPresent()) {
       search = () -> searchVersionsStoredSince(previousRecord.get());
     } else if (new AuditRecords(catalog, listing).hasOnlyMarker()) {
+      // Audits have run before, but their records are gone.
       search = this::searchAllRecentDeletions;
     } else {
       // A new stack's bucket may have a history of which the audit knows nothing.
@@ -187,8 +190,7 @@ record LostSnapshotSearch(
    */
   private List<String> searchAllRecentDeletions() throws IOException, InterruptedException {
     Instant searchStart = now.minus(LossCheck.REPORTING_PERIOD);
-    // A snapshot that S3 deleted then was tagged up to a few days earlier, with the periods of that
-    // time.
+    // S3 deletes a snapshot a few days after it is tagged, so the settings of that time apply.
     Instant earliestTagTime = searchStart.minus(SnapshotExpiry.MAX_DELETION_LAG);
     RetentionHistory history = new RetentionHistory(catalog, listing);
     return new EarlyDeletions(catalog)

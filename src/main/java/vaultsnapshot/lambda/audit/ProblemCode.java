@@ -1,8 +1,8 @@
 package vaultsnapshot.lambda.audit;
 
 /**
- * The kinds of problems that the backup audit reports. Audit records store these names, so renaming
- * one alerts everybody who has that problem again.
+ * The kinds of problems that the backup audit reports. Audit records store these names, so after a
+ * rename, a known problem would count as new and send another alert.
  */
 enum ProblemCode {
   /** One of the audit's checks couldn't run. */

@@ -18,7 +18,7 @@ import vaultsnapshot.lambda.audit.AuditReport.AuditProblem;
 final class ProblemList {
   private final Log log;
 
-  /** The problems by their {@link #texts}. */
+  /** The keys are the {@link #texts}, so a problem that is added twice counts once. */
   private final Map<String, Entry> problems = new LinkedHashMap<>();
 
   private KnownProblems knownProblems = KnownProblems.NONE;
@@ -42,7 +42,7 @@ final class ProblemList {
   }
 
   void add(ProblemCode code, String subject, String message) {
-    add(code, subject, List.of(), message);
+    add(code, subject, /* facts= */ List.of(), message);
   }
 
   /**
@@ -72,9 +72,13 @@ final class ProblemList {
       check.run();
       return true;
     } catch (IOException | RuntimeException failure) {
-      addFailure(ProblemCode.CHECK_FAILED, subject, "The audit couldn't check this: ", failure);
+      addFailedCheck(subject, failure);
       return false;
     }
+  }
+
+  void addFailedCheck(String subject, Exception failure) {
+    addFailure(ProblemCode.CHECK_FAILED, subject, "The audit couldn't check this: ", failure);
   }
 
   void addFailure(ProblemCode code, String subject, String introduction, Exception failure) {

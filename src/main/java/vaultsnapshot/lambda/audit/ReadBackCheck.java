@@ -5,7 +5,7 @@ import static vaultsnapshot.core.telemetry.LogField.field;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +18,7 @@ import vaultsnapshot.core.catalog.SnapshotCatalog;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.core.catalog.SnapshotResult;
 import vaultsnapshot.core.catalog.StoredSnapshotCheck;
+import vaultsnapshot.core.catalog.StoredSnapshotCheck.RestoreCheckResult;
 import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.s3.BucketException;
@@ -27,45 +28,59 @@ import vaultsnapshot.lambda.audit.AuditRecord.AuditedSnapshot;
 import vaultsnapshot.lambda.audit.AuditRecord.Postponed;
 
 /**
- * Downloads stored snapshots and verifies them, until the deadline stops a read. It doesn't predict
- * whether a read will fit, because earlier reads can't tell latency from throughput.
+ * Downloads stored snapshots and verifies them, until the catalog's deadline stops a read. It
+ * starts every read that it can, because earlier reads don't predict how long one takes.
  */
 final class ReadBackCheck {
-  /**
-   * The start of the defect message for a snapshot that is too large to read within one audit. The
-   * defect is recognized by this text, also in the audit records of earlier versions.
-   */
-  static final String TOO_LARGE_PREFIX = "The backup audit can't verify snapshots of this size";
+  // Audit records store a defect as text, and codeOf classifies it by its start. Don't reword it.
+  private static final String NOT_REPLICATED_PREFIX = "S3 failed to copy the snapshot";
+  private static final String TOO_LARGE_PREFIX =
+      "The backup audit can't verify snapshots of this size";
+  private static final String ARCHIVED_PREFIX =
+      "The audit can't verify this snapshot until you retrieve it";
 
   static final String TOO_LARGE_MESSAGE =
       TOO_LARGE_PREFIX
           + " before the function's timeout. If the stack parameter TimeoutMinutes is 15, set it to 30. Or verify them with the CLI instead: vault-snapshot verify";
 
-  /** The start of a defect message. Don't reword it, because stored audit records contain it. */
-  private static final String NOT_REPLICATED_PREFIX = "S3 failed to copy the snapshot";
-
-  /** The start of a defect message, for an object that only its metadata shows to be archived. */
-  private static final String ARCHIVED_PREFIX =
-      "The audit can't verify this snapshot until you retrieve it";
-
   private final Log log;
   private final InstantSource clock;
   private final SnapshotCatalog catalog;
   private final StoredSnapshotCheck snapshotCheck;
-  private final List<String> keysRead = new ArrayList<>();
-  private final Map<SnapshotName, SealFingerprint> seals = new HashMap<>();
-  private final Map<SnapshotName, List<String>> unknownContent = new HashMap<>();
-  private final List<String> postponedOlderKeys = new ArrayList<>();
-  private boolean isNewestPostponed;
 
   /** A snapshot in the bucket, and what earlier audits found out about it. */
   record TrackedSnapshot(ListedSnapshot listed, AuditedSnapshot audited) {}
 
+  /** What a read has found in an intact snapshot. */
+  record Contents(SealFingerprint seal, List<String> unrecognizedParts) {}
+
   /**
-   * Creates the verifier for one audit.
+   * What one audit has read, and what it had no time for.
    *
-   * @param catalog the cluster's snapshots in S3. Reading stops at this catalog's deadline
+   * @param entries an entry for the audit's record for each snapshot, whether it was read or not
+   * @param newestContents empty unless this audit has read the newest snapshot and found it intact
    */
+  record Result(
+      List<AuditedSnapshot> entries,
+      List<String> keysRead,
+      Optional<Postponed> postponed,
+      Optional<Contents> newestContents) {
+    int postponedCount() {
+      return postponed.map(reads -> reads.older().size() + (reads.newest() ? 1 : 0)).orElse(0);
+    }
+  }
+
+  /** A failed read counts as a read too, unless the snapshot is archived or gone. */
+  private record Attempt(AuditedSnapshot entry, boolean countsAsRead, Optional<Contents> contents) {
+    static Attempt skipped(AuditedSnapshot entry) {
+      return new Attempt(entry, /* countsAsRead= */ false, /* contents= */ Optional.empty());
+    }
+
+    static Attempt failed(AuditedSnapshot entry) {
+      return new Attempt(entry, /* countsAsRead= */ true, /* contents= */ Optional.empty());
+    }
+  }
+
   ReadBackCheck(SnapshotCatalog catalog, Log log, InstantSource clock) {
     this.log = log;
     this.clock = clock;
@@ -75,6 +90,9 @@ final class ReadBackCheck {
 
   /** Returns the kind of a defect, which an earlier audit or release may have recorded. */
   static ProblemCode codeOf(String defect) {
+    if (defect.startsWith(TOO_LARGE_PREFIX)) {
+      return ProblemCode.SNAPSHOT_TOO_LARGE;
+    }
     if (defect.startsWith(LastAudit.DAMAGED_MESSAGE_PREFIX)) {
       return ProblemCode.SNAPSHOT_DAMAGED;
     }
@@ -87,88 +105,178 @@ final class ReadBackCheck {
     if (defect.startsWith(LastAudit.UNREADABLE_MESSAGE_PREFIX)) {
       return ProblemCode.SNAPSHOT_UNREADABLE;
     }
+    // The only remaining defect is an unreadable receipt.
     return defect.startsWith(NOT_REPLICATED_PREFIX)
         ? ProblemCode.SNAPSHOT_NOT_REPLICATED
         : ProblemCode.RECEIPT_UNREADABLE;
-  }
-
-  /** Returns the S3 keys of the snapshots that were read. */
-  List<String> keysRead() {
-    return keysRead;
-  }
-
-  /**
-   * Returns the KMS key and the key hashes of a snapshot's seal, if this audit has read the
-   * snapshot and found it intact.
-   */
-  Optional<SealFingerprint> seal(SnapshotName name) {
-    return Optional.ofNullable(seals.get(name));
-  }
-
-  /**
-   * Returns the content of a snapshot that this version doesn't recognize, if this audit has read
-   * the snapshot and found it intact.
-   */
-  Optional<List<String>> unknownContent(SnapshotName name) {
-    return Optional.ofNullable(unknownContent.get(name));
-  }
-
-  /** Returns the snapshots that were left to the next audit, because time ran out. */
-  Optional<Postponed> postponedReads() {
-    return postponedCount() == 0
-        ? Optional.empty()
-        : Optional.of(new Postponed(isNewestPostponed, postponedOlderKeys));
-  }
-
-  int postponedCount() {
-    return postponedOlderKeys.size() + (isNewestPostponed ? 1 : 0);
   }
 
   /**
    * Verifies the snapshots that {@link ReadOrder} chooses.
    *
    * @param snapshots all snapshots, newest first
-   * @param postponedReads what the last audit had no time for
-   * @return an entry for the audit's record for each snapshot, whether it was read or not
+   * @param backlog what the last audit had no time for
    */
-  List<AuditedSnapshot> run(List<TrackedSnapshot> snapshots, Optional<Postponed> postponedReads)
+  Result run(List<TrackedSnapshot> snapshots, Optional<Postponed> backlog)
       throws InterruptedException {
-    List<TrackedSnapshot> readableSnapshots =
-        snapshots.stream().filter(tracked -> !tracked.listed().isArchived()).toList();
-    Map<TrackedSnapshot, AuditedSnapshot> results = new HashMap<>();
-    if (!readableSnapshots.isEmpty()) {
-      TrackedSnapshot oldest = readableSnapshots.getLast();
-      testKmsKey(oldest).ifPresent(entry -> results.put(oldest, entry));
-      TrackedSnapshot newest = readableSnapshots.getFirst();
-      List<TrackedSnapshot> olderSnapshots = readableSnapshots.subList(1, readableSnapshots.size());
-      for (TrackedSnapshot tracked :
-          ReadOrder.chooseSnapshots(newest, olderSnapshots, postponedReads, clock.instant())) {
-        Optional<AuditedSnapshot> result = hasTime() ? verify(tracked) : Optional.empty();
-        result.ifPresentOrElse(
-            entry -> results.put(tracked, entry),
-            () -> postpone(tracked.audited().key(), tracked.equals(newest)));
+    Map<String, AuditedSnapshot> entries = new LinkedHashMap<>();
+    snapshots.forEach(snapshot -> entries.put(snapshot.audited().key(), snapshot.audited()));
+    List<String> keysRead = new ArrayList<>();
+    Optional<Contents> newestContents = Optional.empty();
+    List<TrackedSnapshot> readable =
+        snapshots.stream().filter(snapshot -> !snapshot.listed().isArchived()).toList();
+    if (readable.isEmpty()) {
+      return new Result(
+          List.copyOf(entries.values()),
+          keysRead,
+          /* postponed= */ Optional.empty(),
+          newestContents);
+    }
+    testKmsKey(readable.getLast()).ifPresent(entry -> entries.put(entry.key(), entry));
+
+    TrackedSnapshot newest = readable.getFirst();
+    List<TrackedSnapshot> older = readable.subList(1, readable.size());
+    List<String> postponedKeys = new ArrayList<>();
+    List<TrackedSnapshot> order =
+        ReadOrder.chooseSnapshots(newest, older, backlog, clock.instant());
+    for (TrackedSnapshot snapshot : order) {
+      String key = snapshot.audited().key();
+      boolean isFirstRead = keysRead.isEmpty();
+      Optional<Attempt> attempt = hasTime() ? verify(snapshot, isFirstRead) : Optional.empty();
+      if (attempt.isEmpty()) {
+        log.warn("The audit had no time left to verify this snapshot", field("key", key));
+        postponedKeys.add(key);
+        continue;
+      }
+      entries.put(key, attempt.get().entry());
+      if (attempt.get().countsAsRead()) {
+        keysRead.add(key);
+      }
+      if (snapshot.equals(snapshots.getFirst())) {
+        newestContents = attempt.get().contents();
       }
     }
-    return snapshots.stream()
-        .map(tracked -> results.getOrDefault(tracked, tracked.audited()))
-        .toList();
+    Optional<Postponed> postponed = Postponed.of(postponedKeys, newest.audited().key());
+    return new Result(List.copyOf(entries.values()), keysRead, postponed, newestContents);
   }
 
   /**
-   * Returns an entry with a defect if S3 refuses to use a snapshot's KMS key. The oldest snapshot
-   * is the likeliest to need a retired key, which KMS can delete long before the next routine read.
+   * Returns an entry with a new defect if S3 can't use the snapshot's KMS key, which it needs to
+   * return a checksum. The oldest snapshot is the likeliest to need a retired key, which KMS can
+   * delete long before the next read.
    */
-  private Optional<AuditedSnapshot> testKmsKey(TrackedSnapshot tracked)
+  private Optional<AuditedSnapshot> testKmsKey(TrackedSnapshot oldest) throws InterruptedException {
+    try {
+      catalog.findWithChecksum(oldest.listed().name());
+    } catch (BucketException failure) {
+      if (failure.isPermanentDenial() && oldest.audited().defect().isEmpty()) {
+        return Optional.of(withDefect(oldest, unreadableMessage(failure)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns empty if time ran out, and the next audit should try again. */
+  private Optional<Attempt> verify(TrackedSnapshot snapshot, boolean isFirstRead)
       throws InterruptedException {
     try {
-      catalog.findWithChecksum(tracked.listed().name());
-      return Optional.empty();
-    } catch (BucketException failure) {
-      return Optional.of(tracked.audited())
-          .filter(entry -> failure.isPermanentDenial() && entry.defect().isEmpty())
-          .map(entry ->
-              entry.withVerification(clock.instant(), Optional.of(unreadableMessage(failure))));
+      return Optional.of(lookUpAndRead(snapshot));
+    } catch (IOException | RuntimeException failure) {
+      if (hasTime()) {
+        return Optional.of(assessFailure(snapshot, failure));
+      }
+      if (!isFirstRead) {
+        return Optional.empty();
+      }
+      // This read had all the time, so a retry won't help. A timeout disproves no earlier defect.
+      String defect = snapshot.audited().defect().orElse(TOO_LARGE_MESSAGE);
+      return Optional.of(Attempt.failed(withDefect(snapshot, defect)));
     }
+  }
+
+  private Attempt lookUpAndRead(TrackedSnapshot snapshot) throws IOException, InterruptedException {
+    BucketObject version =
+        catalog
+            .findWithChecksum(snapshot.listed().name())
+            .orElseThrow(() -> new ExplainedException(SnapshotCatalog.LISTED_BUT_404_MESSAGE));
+
+    // With Intelligent-Tiering, only an object's metadata shows that it is archived.
+    Optional<String> archiveProblem = version.whyNotReadable(catalog.bucket().settings());
+    if (archiveProblem.isPresent()) {
+      String defect =
+          "%s. Also exclude the snapshots from the bucket's Intelligent-Tiering archive configuration. %s"
+              .formatted(ARCHIVED_PREFIX, archiveProblem.get());
+      return Attempt.skipped(withDefect(snapshot, permanentDefect(snapshot).orElse(defect)));
+    }
+    return read(snapshot, version);
+  }
+
+  private Attempt read(TrackedSnapshot snapshot, BucketObject version)
+      throws IOException, InterruptedException {
+    SnapshotName name = snapshot.listed().name();
+    SealFingerprint.Collector sealCollector = new SealFingerprint.Collector();
+    RestoreCheckResult check = snapshotCheck.checkForRestore(name, version, sealCollector);
+    SnapshotResult result = check.snapshot();
+    if (!result.problems().isEmpty()) {
+      return Attempt.failed(withDefect(snapshot, describeProblems(result, name, version)));
+    }
+
+    List<String> unrecognizedParts = result.content().orElseThrow().unknownContent();
+    Contents contents = new Contents(sealCollector.result(), unrecognizedParts);
+    AuditedSnapshot entry =
+        snapshot.audited().withVerification(clock.instant(), findMinorDefect(check, version));
+    return new Attempt(entry, /* countsAsRead= */ true, Optional.of(contents));
+  }
+
+  private static String describeProblems(
+      SnapshotResult result, SnapshotName name, BucketObject version) {
+    if (StoredSnapshotCheck.isOnlyUnderOtherKey(result)) {
+      return result.problems().getFirst() + ". Check that before you restore it.";
+    }
+    String problems =
+        String.join("; ", result.problems()).replace(DamagedArchiveException.MESSAGE_PREFIX, "");
+    return "%s or has been replaced: %s. Don't restore it. Take a new snapshot, and look for an earlier S3 version of this one: aws s3api list-object-versions --bucket %s --prefix %s"
+        .formatted(LastAudit.DAMAGED_MESSAGE_PREFIX, problems, version.bucket(), name.key());
+  }
+
+  /** Returns a defect that doesn't prevent a restore. */
+  private static Optional<String> findMinorDefect(RestoreCheckResult check, BucketObject version) {
+    if (version.replicationStatus().equals(Optional.of("FAILED"))) {
+      return Optional.of(
+          NOT_REPLICATED_PREFIX
+              + " to the replica bucket and won't try again. Check the replica bucket's policy, versioning and KMS key, then copy the object with S3 Batch Replication (docs/setup/replica.md).");
+    }
+    String message =
+        "The snapshot passed its checksums, but its receipt (the .json metadata file next to it) can't be read. You can restore the snapshot without the receipt. Details: ";
+    return check.receiptError().map(error -> message + error + ".");
+  }
+
+  private Attempt assessFailure(TrackedSnapshot snapshot, Exception failure)
+      throws InterruptedException {
+    if (isGone(snapshot)) {
+      // It has expired during the audit. If it was deleted, the next audit reports that.
+      return Attempt.skipped(snapshot.audited());
+    }
+    log.errorIfBug("Reading a snapshot failed unexpectedly", failure);
+    String defect = permanentDefect(snapshot).orElseGet(() -> unreadableMessage(failure));
+    return Attempt.failed(withDefect(snapshot, defect));
+  }
+
+  private boolean isGone(TrackedSnapshot snapshot) throws InterruptedException {
+    try {
+      return !catalog.isListed(snapshot.listed().name());
+    } catch (IOException listingFailure) {
+      return false;
+    }
+  }
+
+  /** Returns an earlier audit's defect that only a complete read could disprove. */
+  private static Optional<String> permanentDefect(TrackedSnapshot snapshot) {
+    return snapshot.audited().defect().filter(LastAudit::isPermanentDefect);
+  }
+
+  private AuditedSnapshot withDefect(TrackedSnapshot snapshot, String defect) {
+    return snapshot.audited().withVerification(clock.instant(), Optional.of(defect));
   }
 
   private static String unreadableMessage(Exception failure) {
@@ -177,100 +285,5 @@ final class ReadBackCheck {
 
   private boolean hasTime() {
     return clock.instant().isBefore(catalog.bucket().deadline());
-  }
-
-  private void postpone(String key, boolean isNewest) {
-    log.warn("The audit had no time left to verify this snapshot", field("key", key));
-    if (isNewest) {
-      isNewestPostponed = true;
-    } else {
-      postponedOlderKeys.add(key);
-    }
-  }
-
-  /**
-   * Verifies one snapshot. Returns empty if time ran out after other snapshots had used some of it,
-   * so that the next audit tries again. If time runs out for the first snapshot, it is reported as
-   * too large. A failed read disproves nothing that an earlier audit found.
-   */
-  private Optional<AuditedSnapshot> verify(TrackedSnapshot tracked) throws InterruptedException {
-    AuditedSnapshot previousEntry = tracked.audited();
-    Optional<String> permanentDefect = previousEntry.defect().filter(LastAudit::isPermanentDefect);
-    SnapshotName name = tracked.listed().name();
-    Optional<String> defect;
-    try {
-      BucketObject version =
-          catalog
-              .findWithChecksum(name)
-              .orElseThrow(() -> new ExplainedException(SnapshotCatalog.LISTED_BUT_404_MESSAGE));
-      Optional<String> archivedDefect =
-          version
-              .whyNotReadable(catalog.bucket().settings())
-              .map(
-                  (ARCHIVED_PREFIX
-                          + ". Also exclude the snapshots from the bucket's Intelligent-Tiering archive configuration. ")
-                      ::concat);
-      if (archivedDefect.isPresent()) {
-        return Optional.of(
-            previousEntry.withVerification(
-                clock.instant(), permanentDefect.or(() -> archivedDefect)));
-      }
-      defect = findDefect(name, version);
-    } catch (IOException | RuntimeException failure) {
-      if (hasTime()) {
-        if (isGone(tracked)) {
-          // It has expired during the audit. If it was deleted, the next audit reports that.
-          return Optional.of(previousEntry);
-        }
-        log.errorIfBug("Reading a snapshot failed unexpectedly", failure);
-        defect = permanentDefect.or(() -> Optional.of(unreadableMessage(failure)));
-      } else if (keysRead.isEmpty()) {
-        defect = previousEntry.defect().or(() -> Optional.of(TOO_LARGE_MESSAGE));
-      } else {
-        return Optional.empty();
-      }
-    }
-    keysRead.add(previousEntry.key());
-    return Optional.of(previousEntry.withVerification(clock.instant(), defect));
-  }
-
-  private boolean isGone(TrackedSnapshot tracked) throws InterruptedException {
-    try {
-      return !catalog.isListed(tracked.listed().name());
-    } catch (IOException listingFailure) {
-      return false;
-    }
-  }
-
-  private Optional<String> findDefect(SnapshotName name, BucketObject version)
-      throws IOException, InterruptedException {
-    SealFingerprint.Collector sealCollector = new SealFingerprint.Collector();
-    StoredSnapshotCheck.RestoreCheckResult checkResult =
-        snapshotCheck.checkForRestore(name, version, sealCollector);
-    SnapshotResult snapshotResult = checkResult.snapshot();
-    List<String> defects = snapshotResult.problems();
-    if (StoredSnapshotCheck.isOnlyUnderOtherKey(snapshotResult)) {
-      return Optional.of(defects.getFirst() + ". Check that before you restore it.");
-    }
-    if (!defects.isEmpty()) {
-      return Optional.of(
-          "%s or has been replaced: %s. Don't restore it. Take a new snapshot, and look for an earlier S3 version of this one: aws s3api list-object-versions --bucket %s --prefix %s"
-              .formatted(
-                  LastAudit.DAMAGED_MESSAGE_PREFIX,
-                  String.join("; ", defects).replace(DamagedArchiveException.MESSAGE_PREFIX, ""),
-                  version.bucket(),
-                  name.key()));
-    }
-    seals.put(name, sealCollector.result());
-    unknownContent.put(name, snapshotResult.content().orElseThrow().unknownContent());
-    return version.replicationStatus().equals(Optional.of("FAILED"))
-        ? Optional.of(
-            NOT_REPLICATED_PREFIX
-                + " to the replica bucket and won't try again. Check the replica bucket's policy, versioning and KMS key, then copy the object with S3 Batch Replication (docs/setup/replica.md).")
-        : checkResult
-            .receiptError()
-            .map(
-                "The snapshot passed its checksums, but its receipt (the .json metadata file next to it) can't be read. You can restore the snapshot without the receipt. Details: %s."
-                    ::formatted);
   }
 }

@@ -46,15 +46,15 @@ final class ReadOrder {
                 .distinct()
                 .limit(MAX_OLDER_SNAPSHOTS)
                 .toList());
-    boolean readsOlderFirst =
-        !order.isEmpty() && postponedReads.filter(reads -> !reads.newest()).isPresent();
+    boolean wereOnlyOlderPostponed = postponedReads.isPresent() && !postponedReads.get().newest();
+    boolean readsOlderFirst = wereOnlyOlderPostponed && !order.isEmpty();
     order.add(readsOlderFirst ? 1 : 0, newest);
     return order;
   }
 
   /**
-   * Returns the snapshots that haven't been read for 30 days, and those with a defect. In one
-   * queue, many of either kind would keep the other waiting.
+   * Returns the snapshots that haven't been read for 30 days, and those with a defect. One retry
+   * goes first and the others last, so that neither kind can use up all reads.
    */
   private static Stream<TrackedSnapshot> snapshotsToReread(
       List<TrackedSnapshot> olderSnapshots, Instant now) {

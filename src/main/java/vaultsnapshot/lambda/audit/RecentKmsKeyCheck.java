@@ -10,8 +10,8 @@ import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.lambda.audit.ReadBackCheck.TrackedSnapshot;
 
 /**
- * Tests the KMS keys of the recent snapshots, by asking for their checksums in {@link
- * SharedPrefixCheck}'s lookups. KMS can delete a retired key long before a snapshot's routine read.
+ * A lookup for {@link SharedPrefixCheck} that also tests each snapshot's KMS key, which S3 needs to
+ * return a checksum. KMS can delete a retired key long before the audit next reads the snapshot.
  */
 final class RecentKmsKeyCheck implements SharedPrefixCheck.Lookup {
   private final SnapshotCatalog catalog;
@@ -38,9 +38,9 @@ final class RecentKmsKeyCheck implements SharedPrefixCheck.Lookup {
       if (!failure.isPermanentDenial()) {
         throw failure;
       }
-      // The metadata doesn't need the key, so a refusal of this request has another cause.
+      // A lookup without the checksum needs no KMS key. If it throws too, the key isn't the cause.
       Optional<BucketObject> storedObject = catalog.find(name);
-      // With a snapshot as its subject, the problem would be new whenever that snapshot changes.
+      // The subject is the prefix, so that the problem isn't new for each affected snapshot.
       problems.addFailure(
           ProblemCode.SNAPSHOT_UNREADABLE,
           catalog.keyPrefix(),
@@ -51,7 +51,7 @@ final class RecentKmsKeyCheck implements SharedPrefixCheck.Lookup {
     }
   }
 
-  /** A snapshot with a known defect already has a problem of its own. */
+  /** {@link ReadBackCheck} tests the newest and the oldest, and known defects are reported. */
   private boolean isTestedByReadBack(SnapshotName name) {
     return name.equals(snapshots.getFirst().listed().name())
         || name.equals(snapshots.getLast().listed().name())

@@ -50,7 +50,7 @@ final class SpareKeyCheck {
     before.forEach(spareKey -> recordEntries.put(spareKey.key(), spareKey));
   }
 
-  /** Returns the spare keys to record for the next audit. */
+  /** Returns the spare keys for the next audit, once {@link #checkObjects} has updated them. */
   List<AuditedSpareKey> recordEntries() {
     return List.copyOf(recordEntries.values());
   }
@@ -78,7 +78,7 @@ final class SpareKeyCheck {
       problems.add(
           ProblemCode.SPARE_KEY_CHANGED,
           key,
-          List.of(sha256),
+          /* facts= */ List.of(sha256),
           "This spare key was changed after it was stored, and may no longer work. %s %s"
               .formatted(PURPOSE_MESSAGE, replacementAdvice(key)));
       return;
@@ -133,7 +133,7 @@ final class SpareKeyCheck {
 
   /**
    * Reports a problem if no spare key matches the newest snapshot's KMS key, root key and recovery
-   * keys.
+   * keys. Call it after {@link #checkObjects}, which finds the intact spare keys.
    */
   void checkMatchesNewestSnapshot(SealFingerprint newestSeal) {
     // Skip the check if there is no intact spare key to compare, or if the cluster no longer uses

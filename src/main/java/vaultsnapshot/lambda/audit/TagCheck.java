@@ -44,7 +44,7 @@ final class TagCheck {
   /** The limit that backups every five minutes reach. */
   private static final int MAX_READS = 12 * BASE_READS_PER_AUDIT;
 
-  /** After how many failed checks the rest is postponed, because each is a problem of its own. */
+  /** Each failure is reported separately, so after this many, the rest is postponed. */
   private static final int MAX_FAILURES = 100;
 
   private static final int MAX_KEYS_IN_MESSAGE = 5;
@@ -87,6 +87,7 @@ final class TagCheck {
   List<TrackedSnapshot> run(List<TrackedSnapshot> snapshots) throws InterruptedException {
     snapshots.forEach(snapshot -> entries.put(snapshot.audited().key(), snapshot.audited()));
 
+    // Predict first, so that the reads can correct it. Each period belongs to one snapshot.
     List<RetentionPeriod> expiringPeriods = expiry.periodsExpiredBy(nextAuditTime());
     expiringPeriods.forEach(this::assumeExpiryTagUntilRead);
     List<RetentionPeriod> queue = expiringPeriods.stream().sorted(this::compareReadOrder).toList();
@@ -105,7 +106,7 @@ final class TagCheck {
         .toList();
   }
 
-  /** Keeps the expiry of a snapshot from raising an alarm if its tag's turn doesn't come. */
+  /** Without this, the expiry of a snapshot whose tag isn't read would look like a deletion. */
   private void assumeExpiryTagUntilRead(RetentionPeriod period) {
     AuditedSnapshot entry = entryFor(period);
     if (entry.tag().isEmpty()) {
@@ -192,8 +193,9 @@ final class TagCheck {
    * after an outage or a change of the retention settings.
    */
   private boolean isOverdue(Instant expiryTime) throws IOException, InterruptedException {
-    Instant overdueCutoff =
-        listing.lastStoredAtUpTo(listing.lastStoredAt().minus(SnapshotExpiry.MAX_DELETION_LAG));
+    Instant daysAgo = listing.lastStoredAt().minus(SnapshotExpiry.MAX_DELETION_LAG);
+    // Count from a backup that really ran, because only backups tag snapshots.
+    Instant overdueCutoff = listing.lastStoredAtUpTo(daysAgo);
     return expiryTime.isBefore(overdueCutoff) && hasCurrentSettingAppliedSince(overdueCutoff);
   }
 
@@ -204,9 +206,9 @@ final class TagCheck {
   }
 
   /**
-   * Reports an overdue snapshot whose receipt is tagged as kept, and collects the others for {@link
-   * #reportUntagged}. Only a new problem alerts. A kept receipt can last for months, so as part of
-   * the shared problem, it would hide a later denial of all tagging.
+   * Collects an overdue snapshot for {@link #reportUntagged}, unless its receipt has the tag {@code
+   * retention=kept}. That can last for months, so it is reported separately: only a new problem
+   * sends an alert, and a lasting one for all snapshots would hide a later denial of all tagging.
    */
   private void reportOverdue(RetentionPeriod period) throws IOException, InterruptedException {
     if (RetentionTag.KEEP_FOREVER_VALUE.equals(
@@ -247,16 +249,11 @@ final class TagCheck {
   private List<RetentionPeriod> periodsNoLongerExpiring() {
     return Retention.periodsOf(listing.snapshots(), retentionDays).stream()
         .filter(period -> period.end().isAfter(nextAuditTime()))
-        .filter(this::isRecordedAsExpiring)
+        .filter(period -> entryFor(period).isExpiring())
         .sorted(
             Comparator.comparing((RetentionPeriod period) -> !period.isLongTerm())
                 .thenComparing(this::compareReadOrder))
         .toList();
-  }
-
-  /** The expiry tag of every scheduled snapshot is {@code hourly}, whatever its tier. */
-  private boolean isRecordedAsExpiring(RetentionPeriod period) {
-    return entryFor(period).tag().equals(Optional.of(RetentionTier.HOURLY.tagValue()));
   }
 
   private void checkNoLongerExpiring(RetentionPeriod period)
@@ -280,6 +277,7 @@ final class TagCheck {
     putEntry(entryFor(period).withTag(Optional.empty(), Optional.empty()));
   }
 
+  /** Call it after {@link #recordRead}, which would overwrite the status. */
   private void prioritizeForNextAudit(RetentionPeriod period) {
     putEntry(TagReadStatus.withProblem(entryFor(period)));
   }

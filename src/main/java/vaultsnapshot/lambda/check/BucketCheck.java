@@ -252,6 +252,7 @@ public record BucketCheck(Bucket bucket) {
   /** Returns the text of each denial that the policy lacks, by its fact. */
   private Map<String, String> missingDenials(BucketPolicy policy) {
     StorageSettings settings = bucket.settings();
+    // BucketPolicy takes ARNs without a partition. The snapshot's name is only a sample.
     String bucketArn = "s3:::" + settings.bucket();
     String snapshotArn = bucketArn + "/" + settings.keyPrefix() + "20261122T020000Z.snap";
     Map<String, String> textsByFact = new LinkedHashMap<>();

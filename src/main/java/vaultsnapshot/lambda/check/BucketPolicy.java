@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 
@@ -32,7 +31,7 @@ final class BucketPolicy {
   private static final Set<String> IDENTITY_KEYS =
       Set.of("aws:principalarn", "aws:principalservicename", "aws:userid", "aws:username");
 
-  /** Principals that no policy means to exempt. A pattern that matches one names nobody. */
+  /** Made-up principals. An exemption that matches one is too broad to count. */
   private static final List<String> UNRELATED_PRINCIPALS =
       List.of("arn:*:iam::000000000000:role/stranger", "arn:*:iam::000000000000:user/stranger");
 
@@ -45,21 +44,32 @@ final class BucketPolicy {
 
   /** One test in a statement's condition. The statement applies only if all its tests hold. */
   private record Condition(String operator, String key, List<String> values) {
-    /** Returns nothing if this class can't tell whether the test holds for all such requests. */
+    /** Returns whether the test holds for a request, or empty if this class can't tell. */
     Optional<Boolean> holdsFor(Map<String, String> requestContext) {
       if (IDENTITY_KEYS.contains(key)) {
-        return trueOrUnknown(
-            operator.matches("(ForAllValues:|ForAnyValue:)?(String|Arn)Not\\w+")
-                && values.stream().allMatch(BucketPolicy::isSpecificPrincipal));
+        return trueOrUnknown(exemptsOnlyNamedPrincipals());
       }
       if (key.equals(IF_NONE_MATCH_KEY)) {
-        // A negated operator holds for a request that lacks the key.
-        return operator.equals("Null")
-            ? Optional.of(hasValue("true"))
-            : trueOrUnknown(operator.startsWith("StringNot") && !values.isEmpty());
+        return holdsIfKeyIsAbsent();
       }
-      String value = requestContext.get(key);
-      if (value == null || values.isEmpty()) {
+      return Optional.ofNullable(requestContext.get(key)).flatMap(this::holdsIfKeyIs);
+    }
+
+    private boolean exemptsOnlyNamedPrincipals() {
+      boolean isNegated = operator.matches("(ForAllValues:|ForAnyValue:)?(String|Arn)Not\\w+");
+      return isNegated && values.stream().allMatch(BucketPolicy::isSpecificPrincipal);
+    }
+
+    /** In IAM, "Null": "true" and a negated operator hold for a request that lacks the key. */
+    private Optional<Boolean> holdsIfKeyIsAbsent() {
+      return operator.equals("Null")
+          ? Optional.of(hasValue("true"))
+          : trueOrUnknown(operator.startsWith("StringNot") && !values.isEmpty());
+    }
+
+    /** "Null": "false" holds for any value. Other operators count as equality or its negation. */
+    private Optional<Boolean> holdsIfKeyIs(String value) {
+      if (values.isEmpty()) {
         return Optional.empty();
       }
       if (operator.equals("Null")) {
@@ -106,12 +116,13 @@ final class BucketPolicy {
   }
 
   boolean deniesPlainHttp(String action, String resource) {
-    // The operator Null only tests whether a request has the key, and every request has this one.
-    return conditionsOfDenyingStatements(
-            action, resource, Map.of(SECURE_TRANSPORT_KEY, "false", IS_AWS_SERVICE_KEY, "false"))
+    Map<String, String> httpContext =
+        Map.of(SECURE_TRANSPORT_KEY, "false", IS_AWS_SERVICE_KEY, "false");
+    return conditionsOfDenyingStatements(action, resource, httpContext)
         .flatMap(List::stream)
-        .anyMatch(condition ->
-            condition.key().equals(SECURE_TRANSPORT_KEY) && !condition.operator().equals("Null"));
+        .filter(condition -> condition.key().equals(SECURE_TRANSPORT_KEY))
+        // The operator Null only tests whether a request has the key, which every request has.
+        .anyMatch(condition -> !condition.operator().equals("Null"));
   }
 
   /** Returns whether a statement denies uploads that could replace {@code resource}. */
@@ -162,8 +173,8 @@ final class BucketPolicy {
   }
 
   /**
-   * Returns whether an exception is narrower than all of an account's roles or users. It may
-   * contain wildcards, as AdministratorArns may.
+   * Returns whether an exempt principal is narrower than all of an account's roles or users. It may
+   * contain wildcards, as the stack parameter AdministratorArns may.
    */
   private static boolean isSpecificPrincipal(String pattern) {
     return !pattern.matches("arn:.*:(role/|user/)?\\*+")
@@ -191,10 +202,16 @@ final class BucketPolicy {
    * text and {@code ?} for one character.
    */
   private static boolean matches(String pattern, String text) {
-    String expression =
-        Stream.of(pattern.replaceFirst("^arn:[^:]*:", "arn:*:").split("(?=[*?])|(?<=[*?])"))
-            .map(part -> part.equals("*") ? ".*" : part.equals("?") ? "." : Pattern.quote(part))
-            .collect(Collectors.joining());
-    return text.matches(expression);
+    // This class writes every ARN's partition as a literal *, which any pattern's must match.
+    String anyPartition = pattern.replaceFirst("^arn:[^:]*:", "arn:*:");
+    StringBuilder regex = new StringBuilder();
+    for (String part : anyPartition.splitWithDelimiters("[*?]", 0)) {
+      switch (part) {
+        case "*" -> regex.append(".*");
+        case "?" -> regex.append(".");
+        default -> regex.append(Pattern.quote(part));
+      }
+    }
+    return text.matches(regex.toString());
   }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.vault.http.HttpTransport;
 import vaultsnapshot.core.vault.http.RequestSender;
 import vaultsnapshot.core.vault.http.TrustedHosts;
@@ -25,6 +26,9 @@ import vaultsnapshot.core.vault.http.VaultOperation;
  * <p>The search always asks every configured address. A node that lost contact with its cluster can
  * still report itself as the leader. Only the higher Raft indexes of the other nodes show that its
  * data is old.
+ *
+ * <p>Each search has one {@link NodeSurvey}, to which its steps add what they learn. Later steps
+ * ask only what is still open, so their order matters.
  */
 public final class ClusterDiscovery {
   private final List<URI> addresses;
@@ -99,8 +103,8 @@ public final class ClusterDiscovery {
    * Returns an address whose server is unsealed, but didn't reveal its role. Data requests still
    * work if the storage isn't Raft, or a gateway or rate limit rejects the status requests.
    *
-   * <p>The first configured address may always be chosen this way. The others may only if no node
-   * has revealed its role.
+   * <p>The first configured address is preferred, even to a known leader. The others are chosen
+   * only if no node has revealed its role.
    */
   private Optional<ServingAddress> findUnsealedWithUnknownRole(NodeSurvey survey)
       throws InterruptedException {
@@ -137,7 +141,8 @@ public final class ClusterDiscovery {
       return servingNode.get();
     }
 
-    widenSearch(survey, Set.of());
+    // The wider search can add a leader, and standbys that haven't been probed yet.
+    widenSearch(survey, /* skippedAddresses= */ Set.of());
     if (mayLackLeader(survey) && findForwardingStandby(survey).isEmpty()) {
       throw survey.noLeaderError();
     }
@@ -153,8 +158,8 @@ public final class ClusterDiscovery {
   }
 
   /**
-   * Returns the first standby that seems to reach a leader. Adds those that don't to the survey, so
-   * that none is asked twice.
+   * Probes the standbys, and returns the first that seems to reach a leader. Records the others in
+   * the survey, so that none is asked twice, and the error can list them.
    */
   private Optional<NodeStatus> findForwardingStandby(NodeSurvey survey)
       throws InterruptedException {
@@ -239,10 +244,10 @@ public final class ClusterDiscovery {
    */
   private void searchBehindBalancers(NodeSurvey survey) throws InterruptedException {
     for (URI address : addresses) {
-      VaultException failure = survey.failures().get(address);
-      boolean isUnavailable =
-          failure != null && failure.canRetry() && !(failure instanceof VaultException.CannotServe);
-      if (transport.hasNeverResponded(address) || isUnavailable) {
+      VaultException firstFailure = survey.failures().get(address);
+      boolean wasOutOfService = firstFailure instanceof VaultException.CannotServe;
+      boolean failedTransiently = firstFailure != null && firstFailure.canRetry();
+      if (transport.hasNeverResponded(address) || (failedTransiently && !wasOutOfService)) {
         // Each attempt at such an address could take a full timeout.
         continue;
       }
@@ -252,15 +257,15 @@ public final class ClusterDiscovery {
           survey.addNode(status);
           return;
         }
-        if (failure instanceof VaultException.CannotServe) {
+        if (wasOutOfService) {
           // The first attempt reached a sealed, uninitialized or removed node, but this search
           // found a standby. Record the standby, so that the error is retryable: the cluster is
           // unsealed, and an election may be running.
           survey.addNode(status);
         }
       } catch (VaultException requestFailure) {
-        boolean didFirstTryConnect = failure == null || !isConnectionFailure(failure);
-        if (didFirstTryConnect && isConnectionFailure(requestFailure)) {
+        // If only this try couldn't connect, the address also leads to an unreachable node.
+        if (isConnectionFailure(requestFailure) && !isConnectionFailure(firstFailure)) {
           survey.addFailureBehindBalancer(requestFailure);
         }
       }
@@ -268,8 +273,8 @@ public final class ClusterDiscovery {
   }
 
   /** An error from a server's response has no cause, unlike one from the network or TLS. */
-  private static boolean isConnectionFailure(VaultException failure) {
-    return failure.getCause() != null;
+  private static boolean isConnectionFailure(@Nullable VaultException failure) {
+    return failure != null && failure.getCause() != null;
   }
 
   /**
@@ -286,6 +291,7 @@ public final class ClusterDiscovery {
               trustedHosts.requireTrustedLeader(
                   VaultOperation.LEADER.errorPrefix(node.address()), node.address(), leader));
         } catch (VaultException untrustedLeader) {
+          // Behind a port forward, the fix is to forward to the leader, not to trust its address.
           if (!node.isStandbyBehindTunnel()) {
             survey.addFailure(node.address(), untrustedLeader);
           }

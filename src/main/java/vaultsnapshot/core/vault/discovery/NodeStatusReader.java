@@ -85,7 +85,8 @@ public record NodeStatusReader(RequestSender sender) {
     SealStatus seal = readSealStatus(address);
     if (seal.sealed()) {
       throw new VaultException.CannotServe(
-          VaultOperation.SEAL_STATUS.errorPrefix(address) + "the node is sealed. Unseal it", true);
+          VaultOperation.SEAL_STATUS.errorPrefix(address) + "the node is sealed. Unseal it",
+          /* canRetry= */ true);
     }
 
     String storage = seal.storageType().orElse("raft");
@@ -198,6 +199,6 @@ public record NodeStatusReader(RequestSender sender) {
     // secondary, all of whose nodes return 472.
     throw response.status() == 472
         ? new VaultException(message)
-        : new VaultException.CannotServe(message, false);
+        : new VaultException.CannotServe(message, /* canRetry= */ false);
   }
 }

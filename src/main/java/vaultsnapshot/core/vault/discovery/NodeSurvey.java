@@ -97,6 +97,7 @@ final class NodeSurvey {
         seal.threshold());
   }
 
+  /** A node that lost contact can still claim to be the leader, but has a lower index. */
   Optional<NodeStatus> leader() {
     return nodes.stream()
         .filter(node -> node.leadership().isLeader())
@@ -107,6 +108,7 @@ final class NodeSurvey {
     return leader().isPresent();
   }
 
+  /** Says that the cluster responds, but has no leader, as in an election. */
   VaultException.NoLeader noLeaderError() {
     List<String> observations =
         Stream.concat(

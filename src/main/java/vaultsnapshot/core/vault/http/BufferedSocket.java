@@ -16,8 +16,8 @@ import vaultsnapshot.core.config.ProxySettings;
 
 /**
  * A socket with a buffered input stream. Without the buffer, Java's TLS makes two system calls for
- * each TLS record, which holds at most 16 KB. It reaches an unresolved address through the SOCKS
- * proxy.
+ * each TLS record, which holds at most 16 KB. The socket also counts received bytes, and tunnels
+ * unresolved addresses through the SOCKS proxy.
  */
 final class BufferedSocket extends Socket {
   private @Nullable InputStream bufferedInput;

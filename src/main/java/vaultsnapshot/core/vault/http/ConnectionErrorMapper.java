@@ -43,7 +43,7 @@ public final class ConnectionErrorMapper {
   private final VaultOperation operation;
   private final ConnectionProgress progress;
 
-  /** How far any connection to an address has come. */
+  /** The furthest stage that a connection to an address has ever reached. */
   enum ConnectionProgress {
     NONE,
     ASKED_FOR_CERTIFICATE,
@@ -142,7 +142,7 @@ public final class ConnectionErrorMapper {
       return CertificateProblems.describeClientProblem(settings)
           .or(() -> Optional.of(CLIENT_CERTIFICATE_ADVICE));
     }
-    return Optional.of(AUDIT_DEVICES_ADVICE).filter(_ -> isHangingLogin(failure));
+    return isHangingLogin(failure) ? Optional.of(AUDIT_DEVICES_ADVICE) : Optional.empty();
   }
 
   private Optional<String> serverCertificateAdvice(IOException failure) {
@@ -169,8 +169,8 @@ public final class ConnectionErrorMapper {
   }
 
   /**
-   * Returns whether a login, or the check of a token that replaces it, timed out. Unlike the status
-   * requests just before them, both wait for the audit devices.
+   * Returns whether a login, or the wrapping lookup of a supplied token, timed out. Unlike the
+   * status requests just before them, both wait for the audit devices.
    */
   private boolean isHangingLogin(IOException failure) {
     return progress == ConnectionProgress.RESPONDED

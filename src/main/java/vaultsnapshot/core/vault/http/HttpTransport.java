@@ -49,7 +49,8 @@ import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.vault.http.ConnectionErrorMapper.ConnectionProgress;
 
 /**
- * Sends single HTTP/1.1 requests, without redirects, retries, cookies or decompression.
+ * Sends each HTTP/1.1 request once, without redirects, cookies or decompression. It also remembers
+ * how each address has responded, for error messages and the search for the active node.
  *
  * <p>Consecutive requests to one address reuse one connection. More connections are opened only for
  * concurrent requests, such as those that recover many secrets, or a token revocation while a
@@ -90,12 +91,14 @@ public final class HttpTransport implements Closeable {
 
   private final Set<URI> addressesAskingForCertificate = ConcurrentHashMap.newKeySet();
   private final Set<URI> deprioritizedAddresses = ConcurrentHashMap.newKeySet();
+
+  /** {@link OpenResponse} adds each address at which Vault itself, not a gateway, responds. */
   private final Set<URI> confirmedVaultAddresses = ConcurrentHashMap.newKeySet();
 
   /** Only data reads, writes and deletes count towards {@code parallelism}. */
   public HttpTransport(VaultSettings settings, int parallelism) {
     this.parallelism = parallelism;
-    this.dataRequestPermits = new Semaphore(parallelism, true);
+    this.dataRequestPermits = new Semaphore(parallelism, /* fair= */ true);
     this.settings = settings;
     this.connectTimeout = toTimeout(settings.timeouts().connect());
     this.connections =
@@ -115,7 +118,7 @@ public final class HttpTransport implements Closeable {
     this.client =
         HttpClients.custom()
             .setConnectionManager(connections)
-            .setRoutePlanner(new ProxyRoutes(settings.proxy(), settings.proxy()))
+            .setRoutePlanner(new ProxyRoutes(settings.proxy(), /* httpProxy= */ settings.proxy()))
             .setDefaultCredentialsProvider(ProxyRoutes.credentialsProvider(settings.proxy()))
             .setRequestExecutor(new RequestExecutor(settings))
             .setUserAgent("vault-snapshot-lambda")
@@ -161,6 +164,7 @@ public final class HttpTransport implements Closeable {
     }
   }
 
+  /** Reconnects until a pinned request finds a connection to its node. Others need one try. */
   private OpenResponse sendNow(
       URI address, VaultRequest request, Exchange exchange, Optional<ActiveNodePin> pin)
       throws IOException, InterruptedException {
@@ -195,16 +199,16 @@ public final class HttpTransport implements Closeable {
   }
 
   /**
-   * Returns whether this is an address that a node advertised, and that was tried but has never
-   * responded. Callers avoid such an address, because behind a firewall each try takes a full
-   * timeout. Returns false for a configured address, unless it was postponed.
+   * Returns whether to avoid an address that was tried but has never responded, because behind a
+   * firewall each try takes a full timeout. Configured addresses count only if deprioritized.
    */
   public boolean hasNeverResponded(URI address) {
-    return (deprioritizedAddresses.contains(address) || !settings.addresses().contains(address))
-        && !hasRespondedByAddress.getOrDefault(address, true);
+    boolean wasTriedInVain = Boolean.FALSE.equals(hasRespondedByAddress.get(address));
+    boolean isOnlyAdvertised = !settings.addresses().contains(address);
+    return wasTriedInVain && (isOnlyAdvertised || deprioritizedAddresses.contains(address));
   }
 
-  /** Lets searches ask a configured address last, until it responds. Backups never do this. */
+  /** Lets discovery ask a configured address last, until it responds. Backups never do this. */
   public void deprioritize(URI address) {
     deprioritizedAddresses.add(address);
   }

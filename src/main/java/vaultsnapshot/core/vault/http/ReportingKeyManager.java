@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * one. Neither a TLS session nor its errors show that.
  */
 final class ReportingKeyManager extends X509ExtendedKeyManager {
-  /** Runs when the server asks. The JVM calls a key manager on the thread of the handshake. */
+  /** {@link TlsSockets} binds it. The JVM calls a key manager on the thread of the handshake. */
   static final ScopedValue<Runnable> ON_CERTIFICATE_REQUEST = ScopedValue.newInstance();
 
   private final X509KeyManager delegate;

@@ -74,11 +74,11 @@ final class SocksHandshake {
     }
     String[] userAndPassword = credentials.get().value().split(":", 2);
     ByteArrayOutputStream login = new ByteArrayOutputStream();
-    login.write(1);
+    login.write(1); // The version of the password exchange.
     writeText(login, userAndPassword[0]);
     writeText(login, userAndPassword.length > 1 ? userAndPassword[1] : "");
     login.writeTo(out);
-    in.skipNBytes(1);
+    in.skipNBytes(1); // That version again.
     if (in.readUnsignedByte() != 0) {
       throw new ConnectException("the proxy rejected the user name or password");
     }
@@ -107,7 +107,7 @@ final class SocksHandshake {
       String reason = isKnown ? "'" + FAILURE_MESSAGES.get(code - 1) + "'" : String.valueOf(code);
       throw new ConnectException("the proxy returned " + reason);
     }
-    in.skipNBytes(1);
+    in.skipNBytes(1); // Reserved.
     int addressBytes =
         switch (in.readUnsignedByte()) {
           case IPV4 -> 4;

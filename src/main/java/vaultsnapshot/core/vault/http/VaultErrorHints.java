@@ -45,6 +45,7 @@ public final class VaultErrorHints {
   private static final String ALREADY_IN_CLUSTER_ADVICE =
       "The node already belongs to a Raft cluster and needs no bootstrap";
 
+  /** The first match wins, so "namespace is sealed" must come before "is sealed". */
   private static final List<Hint> HINTS =
       List.of(
           new Hint("invalid token", INVALID_TOKEN_ADVICE),

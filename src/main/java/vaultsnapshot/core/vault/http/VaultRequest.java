@@ -50,6 +50,7 @@ public record VaultRequest(
     return new VaultRequest(operation, path, Optional.of(value), origin, body, secrets);
   }
 
+  /** Sets the body, and replaces the values to redact from errors with {@code bodySecrets}. */
   public VaultRequest withBody(JsonObject json, Secret... bodySecrets) {
     return new VaultRequest(
         operation, path, token, tokenOrigin, Optional.of(json), List.of(bodySecrets));

@@ -128,7 +128,7 @@ public record VaultResponse(
       return new VaultException.PermissionDenied(message);
     }
     if (cannotServe()) {
-      return new VaultException.CannotServe(message, true);
+      return new VaultException.CannotServe(message, /* canRetry= */ true);
     }
     if (status == 429) {
       return new VaultException.RateLimited(message, retryAfter);

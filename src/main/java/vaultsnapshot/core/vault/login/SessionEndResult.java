@@ -1,6 +1,6 @@
 package vaultsnapshot.core.vault.login;
 
-/** The result of revoking a token. */
+/** The result of revoking a token, or of renewing one that backups reuse. */
 public sealed interface SessionEndResult {
   record Revoked() implements SessionEndResult {}
 

@@ -40,7 +40,7 @@ public record TokenStatus(
     String entityId,
     List<String> policies,
     List<String> identityPolicies) {
-  /** The placeholder for a token that isn't allowed to look itself up. */
+  /** Replaces a denied lookup. It reads as a token that has a parent and never expires. */
   public static final TokenStatus UNKNOWN = fromJson(Json.of());
 
   private static final String PERIODIC_TOKEN_ADVICE =
