@@ -37,10 +37,7 @@ import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.lambda.check.SetupCheck;
 import vaultsnapshot.lambda.check.SetupReport;
 
-/**
- * The Lambda function that takes backups. It returns the receipt, or for the action {@code check}
- * the list of checks.
- */
+/** The Lambda function that takes backups, or for the action {@code check} checks the setup. */
 public final class SnapshotHandler implements RequestStreamHandler {
   private final InputProblems settingsProblems = new InputProblems();
   private final Environment environment = new Environment(System.getenv(), settingsProblems);
@@ -125,9 +122,8 @@ public final class SnapshotHandler implements RequestStreamHandler {
     // Publish the metrics even if an earlier attempt at this event had already stored the snapshot.
     // That attempt may have failed before it published them.
     SnapshotCatalog catalog = dependencies.catalog().withDeadline(deadlines.cleanUpDeadline());
-    Optional<Long> sizeDropPercent =
-        SizeDrop.readLargestPercent(receipt, catalog, invocation.log());
-    invocation.metrics().writeBackupStored(receipt.clusterChange().isPresent(), sizeDropPercent);
+    Optional<Long> dropPercent = SizeDrop.readLargestPercent(receipt, catalog, invocation.log());
+    invocation.metrics().writeBackupStored(receipt.clusterChange().isPresent(), dropPercent);
     invocation.logEnd(
         field("status", receipt.status().label()),
         field("key", receipt.object().key()),

@@ -1,7 +1,4 @@
-/**
- * The Lambda functions: {@link vaultsnapshot.lambda.SnapshotHandler} and {@link
- * vaultsnapshot.lambda.AuditHandler}.
- */
+/** The Lambda functions: {@code SnapshotHandler} and {@code AuditHandler}. */
 @NullMarked
 package vaultsnapshot.lambda;
 

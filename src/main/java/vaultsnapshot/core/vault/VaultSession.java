@@ -35,10 +35,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     return new VaultSession(vault, activeNode, token);
   }
 
-  /**
-   * Returns the token's capabilities on {@code path} (without {@code /v1/}), such as {@code read},
-   * {@code root} or {@code deny}.
-   */
+  /** Takes a path without {@code /v1/}. Returns values such as "read", "root" or "deny". */
   public List<String> readCapabilities(String path) throws VaultException, InterruptedException {
     VaultRequest request =
         request(VaultOperation.CAPABILITIES).withBody(Json.of("paths", List.of(path)));
@@ -70,9 +67,8 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
   }
 
   /**
-   * Ends the session. Revokes the token if it comes from a login. If the user supplied the token,
-   * renews it instead, so that it doesn't expire before the next backup. Works even if this thread
-   * was interrupted.
+   * Revokes a token from a login. Renews a supplied token instead, so that it doesn't expire before
+   * the next backup. Works even if this thread was interrupted.
    */
   public SessionEndResult end() throws InterruptedException {
     boolean wasInterrupted = Thread.interrupted();
@@ -110,10 +106,7 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     }
   }
 
-  /**
-   * Revokes the token. After a failure, retries at the current active node, because the leader may
-   * have changed.
-   */
+  /** Retries a failure at the current active node, because the leader may have changed. */
   private SessionEndResult revoke() throws InterruptedException {
     Instant now = Instant.now();
     // Leave half of the time for the retry.
@@ -121,10 +114,9 @@ public record VaultSession(VaultClient vault, ActiveNode node, VaultToken token)
     SessionEndResult result = withDeadline(now.plus(halfRemaining)).revokeAtNode();
     if (result instanceof SessionEndResult.Failed) {
       try {
-        ActiveNode activeNode = vault.findActiveNode();
-        return activeNode.clusterId().equals(node.clusterId())
-            ? withNode(activeNode).revokeAtNode()
-            : result;
+        ActiveNode leader = vault.findActiveNode();
+        boolean isSameCluster = leader.clusterId().equals(node.clusterId());
+        return isSameCluster ? withNode(leader).revokeAtNode() : result;
       } catch (VaultException noActiveNode) {
         // Report the first attempt's result, which says why the revocation failed.
       }

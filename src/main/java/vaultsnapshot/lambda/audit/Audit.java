@@ -203,13 +203,12 @@ public final class Audit {
     if (!listed.hasReceipt()
         && name.scheduledAt().plus(Backup.MAX_RUN_TIME).isBefore(now())
         && !isExpiring(snapshot, expiry)) {
-      Optional<String> detail =
-          name.label().map(text -> ",\"detail\":{\"label\":\"" + text + "\"}");
+      Optional<String> label = name.label().map(text -> ",\"detail\":{\"label\":\"" + text + "\"}");
       problems.add(
           ProblemCode.RECEIPT_MISSING,
           name.key(),
           "An interrupted backup stored this snapshot but no receipt (.json metadata file). You can restore the snapshot without it. To create the receipt and clear this warning, invoke the snapshot function with {\"time\":\"%s\"%s}"
-              .formatted(name.scheduledAt(), detail.orElse("")));
+              .formatted(name.scheduledAt(), label.orElse("")));
     }
   }
 
@@ -307,18 +306,17 @@ public final class Audit {
     return readBack;
   }
 
-  /** Pairs each snapshot with its entry in the previous audit's record. */
   static List<TrackedSnapshot> pairWithRecord(
       List<ListedSnapshot> snapshots, Optional<AuditRecord> previousRecord) {
     Map<String, AuditedSnapshot> known = new HashMap<>();
     previousRecord.ifPresent(
         record -> record.snapshots().forEach(snapshot -> known.put(snapshot.key(), snapshot)));
-    return snapshots.stream()
-        .map(listed ->
-            new TrackedSnapshot(
-                listed,
-                AuditedSnapshot.of(listed, Optional.ofNullable(known.get(listed.name().key())))))
-        .toList();
+    List<TrackedSnapshot> pairs = new ArrayList<>();
+    for (ListedSnapshot listed : snapshots) {
+      Optional<AuditedSnapshot> entry = Optional.ofNullable(known.get(listed.name().key()));
+      pairs.add(new TrackedSnapshot(listed, AuditedSnapshot.of(listed, entry)));
+    }
+    return pairs;
   }
 
   /** Every audit reports a defect again, until the snapshot is gone or passes a later read. */

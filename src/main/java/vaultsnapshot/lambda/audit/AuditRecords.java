@@ -102,14 +102,14 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing listing) {
     return catalog.keyPrefix() + "audit/";
   }
 
-  /** Returns the S3 keys of the marker object, which is dated 1970, and then of the records. */
+  /** Returns the S3 keys of the sentinel object, which is dated 1970, and then of the records. */
   private List<String> recordKeys() {
     return listing.auditRecordKeys();
   }
 
   /**
-   * Returns the S3 key of a marker object that is stored among the audit records and never expires.
-   * If it has been deleted, someone has deleted the records.
+   * Returns the S3 key of a sentinel object that is stored among the audit records and never
+   * expires. If it has been deleted, someone has deleted the records.
    */
   private String markerKey() {
     return catalog.auditRecordKey(Instant.EPOCH);

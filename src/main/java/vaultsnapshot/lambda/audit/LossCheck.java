@@ -85,8 +85,8 @@ record LossCheck(
           .formatted(loss.noticedAt(), UNDELETE_ADVICE);
     }
     List<String> shown = keys.stream().limit(MAX_KEYS_IN_MESSAGE).toList();
-    String rest =
-        keys.size() > shown.size() ? " and " + (keys.size() - shown.size()) + " more" : "";
+    int hiddenCount = keys.size() - shown.size();
+    String rest = hiddenCount > 0 ? " and " + hiddenCount + " more" : "";
     return "Snapshots were deleted before their retention period expired: %s%s.%s"
         .formatted(String.join(", ", shown), rest, UNDELETE_ADVICE);
   }

@@ -108,8 +108,7 @@ record LostSnapshotSearch(
 
   /**
    * Returns whether a lifecycle rule, rather than a person, may have deleted a missing snapshot.
-   *
-   * @param recordedTag see {@link AuditedSnapshot#tag}
+   * {@link AuditedSnapshot#tag} explains the recorded tag.
    */
   private boolean mayHaveExpired(RetentionPeriod period, Optional<String> recordedTag) {
     if (isTooYoungForLifecycleRule(period)) {
@@ -184,9 +183,8 @@ record LostSnapshotSearch(
   }
 
   /**
-   * Finds all recent early deletions, if the previous audit's record is missing. Somebody who
-   * deletes a month's snapshots by a wildcard also deletes the audit's records, whose names contain
-   * the date too.
+   * Searches without a previous record. Somebody who deletes a month's snapshots by a wildcard also
+   * deletes the audit's records, whose names contain the date too.
    */
   private List<String> searchAllRecentDeletions() throws IOException, InterruptedException {
     Instant searchStart = now.minus(LossCheck.REPORTING_PERIOD);

@@ -112,10 +112,8 @@ final class ReadBackCheck {
   }
 
   /**
-   * Verifies the snapshots that {@link ReadOrder} chooses.
-   *
-   * @param snapshots all snapshots, newest first
-   * @param backlog what the last audit had no time for
+   * Verifies those of the snapshots, given newest first, that {@link ReadOrder} chooses. The
+   * backlog is what the last audit had no time for.
    */
   Result run(List<TrackedSnapshot> snapshots, Optional<Postponed> backlog)
       throws InterruptedException {

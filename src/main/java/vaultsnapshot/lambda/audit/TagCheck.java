@@ -87,7 +87,7 @@ final class TagCheck {
   List<TrackedSnapshot> run(List<TrackedSnapshot> snapshots) throws InterruptedException {
     snapshots.forEach(snapshot -> entries.put(snapshot.audited().key(), snapshot.audited()));
 
-    // Predict first, so that the reads can correct it. Each period belongs to one snapshot.
+    // Predict the tags first, because the reads correct them. A period identifies its snapshot.
     List<RetentionPeriod> expiringPeriods = expiry.periodsExpiredBy(nextAuditTime());
     expiringPeriods.forEach(this::assumeExpiryTagUntilRead);
     List<RetentionPeriod> queue = expiringPeriods.stream().sorted(this::compareReadOrder).toList();
@@ -265,16 +265,12 @@ final class TagCheck {
     if (expiresAnyway) {
       recordRead(period, entryFor(period).tag());
     } else {
-      forgetTag(period);
+      putEntry(entryFor(period).withTag(Optional.empty(), /* readAt= */ Optional.empty()));
     }
   }
 
   private void recordRead(RetentionPeriod period, Optional<String> tag) {
     putEntry(entryFor(period).withTag(tag, Optional.of(now)));
-  }
-
-  private void forgetTag(RetentionPeriod period) {
-    putEntry(entryFor(period).withTag(Optional.empty(), Optional.empty()));
   }
 
   /** Call it after {@link #recordRead}, which would overwrite the status. */

@@ -1,7 +1,4 @@
-/**
- * The backup audit, which checks that no snapshot is missing or damaged. Start reading at {@code
- * Audit}.
- */
+/** The backup audit finds missing and damaged snapshots. Start reading at {@code Audit}. */
 @NullMarked
 package vaultsnapshot.lambda.audit;
 

@@ -18,6 +18,7 @@ import vaultsnapshot.core.catalog.RetentionTier;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.s3.Bucket;
+import vaultsnapshot.core.s3.BucketConfiguration;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.LifecycleRule;
 import vaultsnapshot.core.tasks.Task;
@@ -54,14 +55,12 @@ public record BucketCheck(Bucket bucket) {
   }
 
   public List<BucketFinding> collectFindings() throws InterruptedException {
+    BucketConfiguration config = bucket.configuration();
     return List.of(
-        runCheck("bucket: versions", () -> checkVersioning(bucket.configuration().isVersioned())),
-        runCheck(
-            "bucket: public access",
-            () -> checkPublicAccess(bucket.configuration().isPublicAccessBlocked())),
-        runCheck(
-            "bucket: lifecycle", () -> checkLifecycle(bucket.configuration().readLifecycleRules())),
-        runCheck("bucket: policy", () -> checkPolicy(bucket.configuration().readPolicy())));
+        runCheck("bucket: versions", () -> checkVersioning(config.isVersioned())),
+        runCheck("bucket: public access", () -> checkPublicAccess(config.isPublicAccessBlocked())),
+        runCheck("bucket: lifecycle", () -> checkLifecycle(config.readLifecycleRules())),
+        runCheck("bucket: policy", () -> checkPolicy(config.readPolicy())));
   }
 
   private static BucketFinding runCheck(String name, Task<Assessment> check)
@@ -73,11 +72,9 @@ public record BucketCheck(Bucket bucket) {
       boolean isHarmless =
           failure instanceof BucketException bucketFailure
               && (bucketFailure.canRetry() || bucketFailure.isUnsupported());
-      found =
-          new Assessment(
-              isHarmless ? WARNING : FAILED,
-              "The setting couldn't be read: " + failure.getMessage(),
-              List.of(isHarmless ? "unavailable" : "refused"));
+      String text = "The setting couldn't be read: " + failure.getMessage();
+      String fact = isHarmless ? "unavailable" : "refused";
+      found = new Assessment(isHarmless ? WARNING : FAILED, text, List.of(fact));
     }
     return new BucketFinding(
         new SetupReport.Check(name, found.result(), found.text()), List.copyOf(found.facts()));

@@ -20,7 +20,7 @@ import vaultsnapshot.core.text.Json;
  *
  * <p>A resource is an ARN without partition, such as {@code s3:::bucket/key}.
  */
-final class BucketPolicy {
+record BucketPolicy(List<JsonObject> denials, boolean unknownConditionsHold) {
   // IAM ignores the case of condition keys, so they are all in lower case here.
   private static final String SECURE_TRANSPORT_KEY = "aws:securetransport";
   private static final String IF_NONE_MATCH_KEY = "s3:if-none-match";
@@ -38,9 +38,6 @@ final class BucketPolicy {
   /** The known condition keys of a user's request with TLS. It has no If-None-Match header. */
   private static final Map<String, String> TLS_REQUEST_CONTEXT =
       Map.of(SECURE_TRANSPORT_KEY, "true", IS_AWS_SERVICE_KEY, "false");
-
-  private final List<JsonObject> denials;
-  private final boolean unknownConditionsHold;
 
   /** One test in a statement's condition. The statement applies only if all its tests hold. */
   private record Condition(String operator, String key, List<String> values) {
@@ -85,11 +82,6 @@ final class BucketPolicy {
     private boolean hasValue(String value) {
       return values.stream().anyMatch(value::equalsIgnoreCase);
     }
-  }
-
-  private BucketPolicy(List<JsonObject> denials, boolean unknownConditionsHold) {
-    this.denials = denials;
-    this.unknownConditionsHold = unknownConditionsHold;
   }
 
   /** Returns the most that the policy could deny: each unknown condition is assumed to hold. */
@@ -197,10 +189,7 @@ final class BucketPolicy {
     return text.toLowerCase(Locale.ROOT);
   }
 
-  /**
-   * Returns whether the text matches a pattern of an IAM policy, in which {@code *} stands for any
-   * text and {@code ?} for one character.
-   */
+  /** In an IAM pattern, {@code *} matches any text, and {@code ?} one character. */
   private static boolean matches(String pattern, String text) {
     // This class writes every ARN's partition as a literal *, which any pattern's must match.
     String anyPartition = pattern.replaceFirst("^arn:[^:]*:", "arn:*:");

@@ -32,9 +32,8 @@ public record SetupReport(String cluster, String toolVersion, List<Check> checks
   public record Check(@SerializedName("check") String name, Result result, String finding) {}
 
   /**
-   * Returns whether a backup would probably succeed: no check has failed, and the token is known to
-   * be allowed to read snapshots. That permission isn't checked for a token with a use limit, so
-   * the result is then false.
+   * Returns whether a backup would probably succeed. It is false for a token with a use limit,
+   * because that token's permission to read snapshots isn't checked.
    */
   public boolean passed() {
     return checks.stream().noneMatch(check -> check.result() == Result.FAILED)

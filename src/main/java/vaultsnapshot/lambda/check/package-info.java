@@ -1,7 +1,4 @@
-/**
- * The setup check, which finds out whether a backup would succeed. Start reading at {@link
- * vaultsnapshot.lambda.check.SetupCheck}.
- */
+/** Finds out whether a backup would succeed. Start reading at {@code SetupCheck}. */
 @NullMarked
 package vaultsnapshot.lambda.check;
 

@@ -52,10 +52,8 @@ public final class ClusterDiscovery {
   }
 
   /**
-   * Finds the active node like {@link #findActiveNode}. If that fails, also finds out whether the
-   * cluster has a leader at all, which can take another timeout.
-   *
-   * @throws VaultException.NoLeader if it seems to have none
+   * Like {@link #findActiveNode}, but throws {@link VaultException.NoLeader} if the cluster seems
+   * to have no leader at all. Finding that out can take another timeout.
    */
   public ActiveNode findActiveNodeOrDiagnose() throws VaultException, InterruptedException {
     NodeSurvey survey = searchForLeader();
@@ -71,9 +69,8 @@ public final class ClusterDiscovery {
 
   /**
    * Chooses a configured address for data requests: the active node, or else a standby that reaches
-   * it. The leader's own address doesn't have to be reachable from here.
-   *
-   * @throws VaultException.NoLeader if the cluster seems to have no leader
+   * it. The leader's own address doesn't have to be reachable from here. Throws {@link
+   * VaultException.NoLeader} if the cluster seems to have no leader.
    */
   public ServingAddress chooseAddress() throws VaultException, InterruptedException {
     NodeSurvey survey = new NodeSurvey();
@@ -89,10 +86,7 @@ public final class ClusterDiscovery {
     return new ServingAddress(node.address(), node.seal());
   }
 
-  /**
-   * Asks each configured address, and returns the failure of each that couldn't serve a backup even
-   * if its node became the leader.
-   */
+  /** Returns the failure of each address that couldn't serve a backup even as the leader's. */
   public Map<URI, VaultException> findUnusableAddresses() throws InterruptedException {
     NodeSurvey survey = new NodeSurvey();
     readStatuses(addresses, survey);
@@ -238,10 +232,7 @@ public final class ClusterDiscovery {
     }
   }
 
-  /**
-   * Looks for the active node by connecting to each configured address repeatedly. A load balancer
-   * or a DNS name can lead to another node each time.
-   */
+  /** Reconnects repeatedly, because a load balancer or a DNS name can lead to several nodes. */
   private void searchBehindBalancers(NodeSurvey survey) throws InterruptedException {
     for (URI address : addresses) {
       VaultException firstFailure = survey.failures().get(address);
@@ -258,9 +249,8 @@ public final class ClusterDiscovery {
           return;
         }
         if (wasOutOfService) {
-          // The first attempt reached a sealed, uninitialized or removed node, but this search
-          // found a standby. Record the standby, so that the error is retryable: the cluster is
-          // unsealed, and an election may be running.
+          // Record the standby, so that the error is retryable: the cluster is unsealed after all,
+          // and an election may be running.
           survey.addNode(status);
         }
       } catch (VaultException requestFailure) {
@@ -286,10 +276,9 @@ public final class ClusterDiscovery {
     for (NodeStatus node : survey.nodes()) {
       if (!node.leadership().isLeader() && node.leadership().leaderAddress().isPresent()) {
         String leader = node.leadership().leaderAddress().get();
+        String prefix = VaultOperation.LEADER.errorPrefix(node.address());
         try {
-          leaders.addAll(
-              trustedHosts.requireTrustedLeader(
-                  VaultOperation.LEADER.errorPrefix(node.address()), node.address(), leader));
+          leaders.addAll(trustedHosts.requireTrustedLeader(prefix, node.address(), leader));
         } catch (VaultException untrustedLeader) {
           // Behind a port forward, the fix is to forward to the leader, not to trust its address.
           if (!node.isStandbyBehindTunnel()) {

@@ -18,10 +18,7 @@ import vaultsnapshot.core.vault.http.VaultResponse;
 public record NodeStatusReader(RequestSender sender) {
   private static final Duration MAX_SEARCH_TIME = Duration.ofSeconds(10);
 
-  /**
-   * Throws if the node is unreachable, sealed, uninitialized, removed or a disaster recovery
-   * secondary, or doesn't use Raft.
-   */
+  /** Throws unless the address leads to an unsealed active node or standby that uses Raft. */
   NodeStatus readStatus(URI address) throws VaultException, InterruptedException {
     requireActiveOrStandby(address);
     // Call sys/leader last, so that the Raft index in its response is as recent as possible.
@@ -100,13 +97,12 @@ public record NodeStatusReader(RequestSender sender) {
 
   private static NodeStatus toStatus(URI address, SealStatus seal, LeaderStatus leadership)
       throws VaultException {
-    String clusterId =
-        seal.clusterId()
-            .orElseThrow(() ->
-                VaultException.retryable(
-                    "%sthe node reports no cluster_id yet. Try again later"
-                        .formatted(VaultOperation.SEAL_STATUS.errorPrefix(address))));
-    return new NodeStatus(address, seal, clusterId, leadership);
+    if (seal.clusterId().isEmpty()) {
+      String prefix = VaultOperation.SEAL_STATUS.errorPrefix(address);
+      throw VaultException.retryable(
+          prefix + "the node reports no cluster_id yet. Try again later");
+    }
+    return new NodeStatus(address, seal, seal.clusterId().get(), leadership);
   }
 
   public SealStatus readSealStatus(URI address) throws VaultException, InterruptedException {
@@ -165,7 +161,6 @@ public record NodeStatusReader(RequestSender sender) {
                 "raft_applied_index field, so the server is either too old (you need Vault 1.4.2 or later, or OpenBao) or isn't Vault"));
   }
 
-  /** Returns the node's health response. */
   private VaultResponse requireActiveOrStandby(URI address)
       throws VaultException, InterruptedException {
     VaultResponse response = sender.send(address, VaultRequest.of(VaultOperation.HEALTH));

@@ -17,10 +17,7 @@ import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.vault.http.VaultErrorHints;
 import vaultsnapshot.core.vault.http.VaultException;
 
-/**
- * What one search of {@link ClusterDiscovery} has learned about the nodes so far, and what follows
- * from that. It sends no requests.
- */
+/** What one search of {@link ClusterDiscovery} has learned so far. It sends no requests. */
 final class NodeSurvey {
   /** The unsealed Raft nodes that have reported their status. */
   private final List<NodeStatus> nodes = new ArrayList<>();

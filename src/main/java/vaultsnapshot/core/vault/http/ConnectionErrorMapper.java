@@ -31,17 +31,13 @@ import vaultsnapshot.core.tasks.BoundedCall;
  * Turns errors of connections to Vault into exceptions that say what was observed. A message names
  * a cause only if the error shows it. All other causes belong in the manual's table.
  */
-public final class ConnectionErrorMapper {
+public record ConnectionErrorMapper(
+    VaultSettings settings, URI address, VaultOperation operation, ConnectionProgress progress) {
   private static final String CLIENT_CERTIFICATE_ADVICE =
       "The server had asked for a client certificate. If it requires one, store a trusted one as client_cert and client_key in the Secrets Manager secret (command line: VAULT_CLIENT_CERT, VAULT_CLIENT_KEY)";
 
   private static final String AUDIT_DEVICES_ADVICE =
       "This address has just responded to a status request, so check whether one of Vault's audit devices is blocked, or an auth method is waiting for another server";
-
-  private final VaultSettings settings;
-  private final URI address;
-  private final VaultOperation operation;
-  private final ConnectionProgress progress;
 
   /** The furthest stage that a connection to an address has ever reached. */
   enum ConnectionProgress {
@@ -49,14 +45,6 @@ public final class ConnectionErrorMapper {
     ASKED_FOR_CERTIFICATE,
     /** The scheme and both certificates are right. */
     RESPONDED
-  }
-
-  ConnectionErrorMapper(
-      VaultSettings settings, URI address, VaultOperation operation, ConnectionProgress progress) {
-    this.settings = settings;
-    this.address = address;
-    this.operation = operation;
-    this.progress = progress;
   }
 
   VaultException explain(IOException rawFailure) {
@@ -126,12 +114,11 @@ public final class ConnectionErrorMapper {
           .or(() -> serverCertificateAdvice(failure));
     }
     if (failure instanceof ConnectException && proxy().isPresent()) {
+      Optional<String> variable = settings.proxy().vaultProxyVariable();
       return Optional.of(
-          settings
-              .proxy()
-              .vaultProxyVariable()
-              .map("To connect without the proxy, unset "::concat)
-              .orElse("To connect without the proxy in HTTPS_PROXY, add Vault's host to NO_PROXY"));
+          variable.isPresent()
+              ? "To connect without the proxy, unset " + variable.get()
+              : "To connect without the proxy in HTTPS_PROXY, add Vault's host to NO_PROXY");
     }
     // A server that rejects a certificate sends an alert and closes the connection. The client
     // notices either one first.

@@ -150,24 +150,23 @@ public final class HttpTransport implements Closeable {
   }
 
   /** Sends the request and waits for the response headers. */
-  OpenResponse send(
-      URI address, VaultRequest request, Exchange exchange, Optional<ActiveNodePin> pin)
+  OpenResponse send(VaultRequest request, Exchange exchange, Optional<ActiveNodePin> pin)
       throws IOException, InterruptedException {
     if (!request.operation().transfersData()) {
-      return sendNow(address, request, exchange, pin);
+      return sendNow(request, exchange, pin);
     }
     dataRequestPermits.acquire();
     try {
-      return sendNow(address, request, exchange, pin);
+      return sendNow(request, exchange, pin);
     } finally {
       dataRequestPermits.release();
     }
   }
 
   /** Reconnects until a pinned request finds a connection to its node. Others need one try. */
-  private OpenResponse sendNow(
-      URI address, VaultRequest request, Exchange exchange, Optional<ActiveNodePin> pin)
+  private OpenResponse sendNow(VaultRequest request, Exchange exchange, Optional<ActiveNodePin> pin)
       throws IOException, InterruptedException {
+    URI address = exchange.address();
     for (int i = 0; i < TRIES_THROUGH_BALANCER; i++) {
       Instant start = Instant.now();
       HttpClientContext context = HttpClientContext.create();
@@ -180,12 +179,8 @@ public final class HttpTransport implements Closeable {
         // Unlike the other methods, executeOpen returns before the body is read.
         ClassicHttpResponse response = client.executeOpen(null, exchange, context);
         hasRespondedByAddress.put(address, true);
-        return new OpenResponse(
-            request.withMoreSecrets(settings.headers().secrets()),
-            address,
-            exchange,
-            response,
-            confirmedVaultAddresses);
+        VaultRequest redacting = request.withMoreSecrets(settings.headers().secrets());
+        return new OpenResponse(redacting, address, exchange, response, confirmedVaultAddresses);
       } catch (RequestExecutor.UnprovenConnectionException unverifiedConnection) {
         rotateAddressAndJitter(start);
       } catch (IllegalArgumentException invalidStatus) {

@@ -15,9 +15,8 @@ import vaultsnapshot.core.tasks.BoundedCall;
 import vaultsnapshot.core.vault.http.VaultException.Outcome;
 
 /**
- * Sends requests and follows redirects, but only to trusted hosts.
- *
- * <p>A Vault standby returns 307 with the leader's address if it can't serve a request.
+ * Sends requests and follows redirects, but only to trusted hosts. A Vault standby returns 307 with
+ * the leader's address if it can't serve a request.
  *
  * <p>A request is sent again only if no node has processed it. There are three such cases, each
  * with a loop that calls the next: {@code send} waits for a rate limit, {@code
@@ -64,10 +63,7 @@ public record RequestSender(
     return send(address, request, OpenResponse::readAndClose);
   }
 
-  /**
-   * Sends a request once, without following a redirect, and returns the status. Throws if the node
-   * is sealed, uninitialized or removed.
-   */
+  /** Sends once, without redirects. Throws if the node is sealed, uninitialized or removed. */
   public int sendForStatus(URI address, VaultRequest request)
       throws VaultException, InterruptedException {
     Exchange exchange = transport.newExchange(address, request);
@@ -130,13 +126,11 @@ public record RequestSender(
   }
 
   /**
-   * Sends a request, and retries it on new connections until a load balancer picks a usable node.
-   *
-   * <p>Two outcomes are retried: a standby's redirect to an unreachable or untrusted address, and
-   * an error from a sealed, uninitialized or removed node, since other nodes may be fine. In both
-   * cases no node has processed the request, so a retry is safe. A gateway's own error gives no
-   * such guarantee, so it is never retried. A request for one particular node is retried only after
-   * a redirect.
+   * Retries a request on new connections until a load balancer picks a usable node: after a
+   * standby's redirect to an unreachable or untrusted address, and after an error from a sealed,
+   * uninitialized or removed node. A gateway's own error doesn't prove that no node has processed
+   * the request, so it is never retried. A request for one particular node is retried only after a
+   * redirect.
    */
   private <T> T sendRetryingOtherNodes(URI firstAddress, VaultRequest request, Reader<T> reader)
       throws VaultException, InterruptedException {
@@ -261,9 +255,7 @@ public record RequestSender(
       throws VaultException, InterruptedException {
     try {
       return BoundedCall.run(
-          () -> toReply(transport.send(address, request, exchange, pin), reader),
-          deadline,
-          exchange::abort);
+          () -> toReply(transport.send(request, exchange, pin), reader), deadline, exchange::abort);
     } catch (IOException failure) {
       VaultException explainedFailure =
           failure instanceof VaultException vaultFailure

@@ -29,10 +29,7 @@ import vaultsnapshot.core.config.ClientCertificate;
 import vaultsnapshot.core.config.VaultSettings;
 import vaultsnapshot.core.errors.Failures;
 
-/**
- * Creates TLS sockets with the configured CAs, server name and client certificate. Host name
- * verification is always enabled.
- */
+/** Creates TLS sockets with the configured certificates. Host names are always verified. */
 public final class TlsSockets {
   private static final char[] NO_PASSWORD = {};
 
@@ -50,8 +47,7 @@ public final class TlsSockets {
     SSLContext context = newSslContext(settings.caCertificates(), settings.clientCertificate());
     TlsSocketStrategy jvmVerifierStrategy =
         new DefaultClientTlsStrategy(context, HostnameVerificationPolicy.BUILTIN, null);
-    // The JVM's host name verification rejects every name with an underscore, so Apache's verifier
-    // checks those names.
+    // The JVM's verification rejects every host name with an underscore, unlike Apache's.
     TlsSocketStrategy apacheVerifierStrategy =
         new DefaultClientTlsStrategy(
             context, HostnameVerificationPolicy.CLIENT, new DefaultHostnameVerifier());

@@ -5,10 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.errors.ExplainedException;
 
-/**
- * A failed request to Vault. The message contains the address, the operation, the error, and how to
- * fix it.
- */
+/** A failed request to Vault. Its message has the address, operation, error and remedy. */
 public sealed class VaultException extends ExplainedException {
   private final Duration retryAfter;
   private Outcome outcome = Outcome.UNKNOWN;

@@ -8,11 +8,11 @@ import vaultsnapshot.core.errors.ConnectionHelp;
 /** The requests to Vault, each with its path and the capabilities that the token needs. */
 public enum VaultOperation {
   HEALTH("health", "sys/health", "read"),
-  PRODUCT("product", "sys/health", "read"),
+  PRODUCT("product", "sys/health", "read"), // Reads the server's version.
   SEAL_STATUS("seal status", "sys/seal-status", "read"),
   INITIALIZE("initialization", "sys/init", "update"),
   LEADER("leader status", "sys/leader", "read"),
-  FORWARDING("forwarding to the leader", "sys/storage/raft/configuration", "read"),
+  FORWARDING("forwarding to the leader", "sys/storage/raft/configuration", "read"), // A probe.
   LOGIN("login", "auth", "update"),
   CAPABILITIES("capabilities", "sys/capabilities-self", "update"),
   SNAPSHOT("snapshot", "sys/storage/raft/snapshot", "read"),
@@ -26,12 +26,12 @@ public enum VaultOperation {
   RESTORE("restore", "sys/storage/raft/snapshot", "update"),
   FORCE_RESTORE("force restore", "sys/storage/raft/snapshot-force", "update"),
   BOOTSTRAP("raft bootstrap", "sys/storage/raft/bootstrap", "update"),
-  READ_SECRET("reading data", "", "read"),
+  READ_SECRET("reading data", "", "read"), // Any path, which the caller supplies.
   WRITE_SECRET("writing data", "", "update"),
   DELETE("deleting", "", "delete"),
   MARK("marking the current data", "cubbyhole/vault-snapshot", "create", "update"),
   READ_MARK("checking for restored data", "cubbyhole/vault-snapshot", "read"),
-  WEB_PAGE("web page", "", "read"),
+  WEB_PAGE("web page", "", "read"), // The response doesn't have to be JSON.
   MOUNTS("secrets engines and auth methods", "sys/internal/ui/mounts", "read"),
   POLICIES("policies", "sys/policy", "read"),
   NAMESPACES("namespaces", "sys/namespaces?list=true", "list"),

@@ -87,10 +87,7 @@ public record VaultRequest(
         : redactedText;
   }
 
-  /**
-   * Removes escapes and whitespace from a text. A secret then matches its JSON-encoded form, even
-   * if that was escaped several times.
-   */
+  /** Removes whitespace too, so that a secret matches its JSON form after any escaping. */
   private static String withoutEscapes(String text) {
     String decoded =
         UNICODE_ESCAPE

@@ -164,9 +164,8 @@ public record VaultResponse(
   }
 
   /**
-   * Returns whether Vault itself reports that the node is sealed, uninitialized or removed from its
-   * cluster. An uninitialized node reports that it is sealed. So does a removed node, once the
-   * active node has rejected it.
+   * Returns whether Vault itself reports that the node is sealed or removed. An uninitialized node
+   * reports that it is sealed, as does a removed one that the active node has rejected.
    */
   boolean cannotServe() {
     return ((status == 503 && body.contains("Vault is sealed"))
@@ -203,10 +202,7 @@ public record VaultResponse(
     return "'%s'".formatted(isTooLong ? errors.substring(0, MAX_ERROR_LENGTH) + "..." : errors);
   }
 
-  /**
-   * Converts Vault's multi-line list of errors to one line, and removes control characters, which
-   * could manipulate a terminal.
-   */
+  /** Also removes control characters, which could manipulate a terminal. */
   private static String toOneLine(String error) {
     return error
         // Remove the heading, such as "2 errors occurred:". Its number may have been redacted, if a
