@@ -171,7 +171,8 @@ public record ConnectionErrorMapper(
   }
 
   static boolean isTlsAlert(Throwable failure) {
-    return String.valueOf(failure.getMessage()).contains("Received fatal alert");
+    String message = String.valueOf(failure.getMessage());
+    return message.contains("Received fatal alert");
   }
 
   private String hostNameMismatchAdvice() {
