@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.approval.PlanExecution;
+import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.notes.NoteRenderer;
 import vaultsnapshot.cli.plan.text.PlanTimes;
@@ -21,24 +22,21 @@ final class AbsentPathExplainer {
   private static final int MAX_EXPLAINED_PATHS = 3;
 
   private final PlanExecution execution;
+  private final CommandContext context;
   private final PlanReport report;
   private final boolean mayNeedNamespaceHint;
   private boolean hasListedPaths;
   private boolean hasExplainedPaths;
 
-  /**
-   * Creates the explanations for one plan.
-   *
-   * @param hasNamespaces whether the snapshot contains any namespaces
-   */
   AbsentPathExplainer(PlanExecution execution, PlanReport report, boolean hasNamespaces) {
     this.execution = execution;
+    this.context = execution.context();
     this.report = report;
     this.mayNeedNamespaceHint =
         hasNamespaces
             && report.plan().skipped().stream()
                 .noneMatch(skip -> skip.hasReason(ItemProblem.FIELDS_NOT_IN_SNAPSHOT))
-            && execution.context().namespace().isEmpty();
+            && context.namespace().isEmpty();
   }
 
   /**
@@ -55,10 +53,7 @@ final class AbsentPathExplainer {
     hasListedPaths = true;
   }
 
-  /**
-   * Explains why the snapshot lacks these paths, with hints about possible typos. Omits anything
-   * that was already printed.
-   */
+  /** Includes hints about possible typos, and omits anything that was already printed. */
   void explainOnce(Collection<RequestedPath> paths) {
     if (hasExplainedPaths || paths.isEmpty()) {
       return;
@@ -68,17 +63,13 @@ final class AbsentPathExplainer {
         note -> !hasListedPaths || note.isSpellingHint(),
         skip -> wantedPaths.contains(skip.path().text()));
     if (mayNeedNamespaceHint) {
-      execution
-          .context()
-          .inform(
-              "If the item is in a namespace, start the path with that namespace, or set VAULT_NAMESPACE.");
+      context.inform(
+          "If the item is in a namespace, start the path with that namespace, or set VAULT_NAMESPACE.");
     }
     hasExplainedPaths = true;
   }
 
-  /**
-   * Returns whether {@link #reportBeforeSearch} would only say that the snapshot lacks the paths.
-   */
+  /** Returns whether, apart from possible typos, the only reason is "not in the snapshot". */
   boolean hasOnlyPlainAbsences() {
     return report.plan().skipped().stream()
         .flatMap(skip -> skip.reasons().stream())
@@ -97,17 +88,15 @@ final class AbsentPathExplainer {
                     .collect(Collectors.joining("\n")))
             .filter(text -> !text.isEmpty())
             .toList();
-    (execution.options().listsAll(execution.context())
+    (execution.options().listsAll(context)
             ? texts
             : new ListLimit(MAX_EXPLAINED_PATHS).shorten(texts))
-        .forEach(execution.context()::inform);
+        .forEach(context::inform);
     // If backups have stopped, the newest snapshot can be older than the item.
     if (!texts.isEmpty() && !hasListedPaths && execution.interaction().isOnTerminal()) {
       Instant takenAt = report.snapshots().getFirst().takenAt();
-      Instant now = execution.context().clock().instant();
-      execution
-          .context()
-          .inform("This snapshot is from %s.".formatted(PlanTimes.formatWithAge(takenAt, now)));
+      Instant now = context.clock().instant();
+      context.inform("This snapshot is from %s.".formatted(PlanTimes.formatWithAge(takenAt, now)));
     }
   }
 }

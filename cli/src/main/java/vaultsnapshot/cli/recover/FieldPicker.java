@@ -86,14 +86,13 @@ record FieldPicker(
     // Among only the offered fields, the nearest to "port" could be "password".
     Set<String> knownNames = new HashSet<>(allNamesReader.run());
     edits.forEach(field -> knownNames.add(field.name()));
-    context.warn(
-        "Name %d of your answer isn't in the list. %s"
-            .formatted(
-                names.indexOf(unknownName) + 1,
-                knownNames.contains(unknownName)
-                    ? "That field has nothing to recover."
-                    : "The nearest field is %s."
-                        .formatted(SafeText.quote(NearestNames.nearest(unknownName, knownNames)))));
+    String advice =
+        knownNames.contains(unknownName)
+            ? "That field has nothing to recover."
+            : "The nearest field is %s."
+                .formatted(SafeText.quote(NearestNames.nearest(unknownName, knownNames)));
+    int position = names.indexOf(unknownName) + 1;
+    context.warn("Name %d of your answer isn't in the list. %s".formatted(position, advice));
   }
 
   /** Splits an answer at spaces, and at the commas that aren't part of a name. */

@@ -18,10 +18,8 @@ import vaultsnapshot.recovery.search.RepeatedEdits;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * The hints for items whose later edits a plan would revert too.
- *
- * @param snapshotLocation the location of the plan's snapshot
- * @param nextSnapshotLocation the location of the next snapshot
+ * Warns about items that were edited twice: between a plan's snapshot and the next one, and again
+ * since. The plan reverts both edits, but the user may want to keep the second.
  */
 record LaterEditHints(
     String snapshotLocation, String nextSnapshotLocation, RepeatedEdits repeatedEdits) {
@@ -62,7 +60,6 @@ record LaterEditHints(
     }
   }
 
-  /** Compares the plans of two consecutive snapshots, which must both be open. */
   private static LaterEditHints between(SnapshotPlan olderPlan, SnapshotPlan next)
       throws IOException, InterruptedException {
     return new LaterEditHints(

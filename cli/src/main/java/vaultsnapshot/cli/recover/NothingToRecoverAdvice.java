@@ -48,17 +48,16 @@ final class NothingToRecoverAdvice {
       if (previousVersion.isEmpty()) {
         return;
       }
+      KvVersion version = previousVersion.get();
       String advice =
           "If the current value is wrong, Vault still has version %d (written %s UTC). To see its plan, run:"
-              .formatted(
-                  previousVersion.get().number(),
-                  PlanTimes.formatWithoutZone(previousVersion.get().writtenAt()));
+              .formatted(version.number(), PlanTimes.formatWithoutZone(version.writtenAt()));
+      SuggestedRecover command =
+          SuggestedRecover.ofLiveVersion(
+              request.forItemAt(liveReader.path()).withLiveVersion(version));
       recovery
-          .access()
           .commandRenderer()
-          .render(
-              SuggestedRecover.ofLiveVersion(
-                  request.forItemAt(liveReader.path()).withLiveVersion(previousVersion.get())))
+          .render(command)
           .map(advice::concat)
           .ifPresent(recovery.context()::inform);
     } catch (ExplainedException unreadable) {
@@ -117,21 +116,14 @@ final class NothingToRecoverAdvice {
         names.stream()
             .map(name -> " --field " + SafeText.quote(name))
             .collect(Collectors.joining());
-    recovery
-        .context()
-        .warnOnce(
-            "--field takes one name, so repeat it for each field"
-                + (allFieldsExist ? ":" + options : "."));
+    String advice = "--field takes one name, so repeat it for each field";
+    recovery.context().warnOnce(advice + (allFieldsExist ? ":" + options : "."));
   }
 
-  /** Reports that a search skipped all of its snapshots. */
   static void reportAllSnapshotsSkipped(SnapshotRecovery recovery) {
-    recovery
-        .context()
-        .printError(
-            "The search failed, because it skipped all older snapshots. %s was changed."
-                .formatted(
-                    recovery.execution().runRecord().hasSentWrites() ? "Nothing else" : "Nothing"));
+    String subject = recovery.execution().runRecord().hasSentWrites() ? "Nothing else" : "Nothing";
+    String failure = "The search failed, because it skipped all older snapshots. ";
+    recovery.context().printError(failure + subject + " was changed.");
   }
 
   /** Suggests a snapshot that a search skipped for its keys or cluster ID. */
@@ -140,13 +132,11 @@ final class NothingToRecoverAdvice {
     String remedy =
         SuggestedRecover.of(RecoverArguments.of(request), location, Set.of())
             .withAddedFlags()
-            .flatMap(recovery.access().commandRenderer()::render)
+            .flatMap(recovery.commandRenderer()::render)
             .map("run:"::concat)
             .orElse("add --snapshot " + SafeText.quote(location));
-    recovery
-        .context()
-        .inform(
-            "If this cluster was initialized again or got new keys, a skipped snapshot may have your data. To use the newest, which needs its own keys, "
-                + remedy);
+    String advice =
+        "If this cluster was initialized again or got new keys, a skipped snapshot may have your data. To use the newest, which needs its own keys, ";
+    recovery.context().inform(advice + remedy);
   }
 }

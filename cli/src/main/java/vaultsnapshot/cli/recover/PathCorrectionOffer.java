@@ -122,12 +122,10 @@ record PathCorrectionOffer(
         .map(VaultUrl::host)
         .distinct()
         .filter(host -> vaultAddresses.stream().map(URI::getHost).noneMatch(host::equalsIgnoreCase))
-        .forEach(host ->
-            access
-                .context()
-                .warn(
-                    "Warning: The URL's host is %s, but this command writes to %s. If those are different clusters, change VAULT_ADDR."
-                        .formatted(Printable.escapeLine(host), request.api().node())));
+        .map(host ->
+            "Warning: The URL's host is %s, but this command writes to %s. If those are different clusters, change VAULT_ADDR."
+                .formatted(Printable.escapeLine(host), request.api().node()))
+        .forEach(access.context()::warn);
   }
 
   private boolean canOffer(PathCorrection correction) {

@@ -30,7 +30,7 @@ record RecoverFlow(
     SearchableHistory history,
     StrayArguments leftoverWords) {
 
-  /** Runs the whole recovery, and returns whether everything was recovered. */
+  /** Returns whether everything was recovered. */
   boolean recover(RecoveryRequest typedRequest) throws IOException, InterruptedException {
     UnrelatedExclusions exclusions =
         UnrelatedExclusions.checkAgainstCluster(typedRequest, interaction());

@@ -59,9 +59,6 @@ record RetainedVersionOffer(
     return new RetainedVersionOffer(recovery, newRequest, file, takenAt);
   }
 
-  /**
-   * Offers to roll back to the KV version that Vault still has, and does so if the user accepts.
-   */
   Outcome offer(Optional<Choice> olderChoice) throws IOException, InterruptedException {
     NeedsKeys needsKeys = new NeedsKeys(request, Optional.empty());
     if (!recovery.execution().allows(Question.RETAINED_VERSION)
@@ -126,7 +123,6 @@ record RetainedVersionOffer(
   }
 
   private Answer ask(PlanReport report, Menu menu) throws IOException, InterruptedException {
-
     CommandContext context = recovery.context();
     List<Line> plan =
         PlanRenderer.of(report, context, context.outputMode().withoutDetails()).renderUnshortened();
@@ -142,45 +138,31 @@ record RetainedVersionOffer(
     });
   }
 
-  /**
-   * Prints the {@code vault kv} commands that bring back the secret's old version, if the running
-   * cluster still has it.
-   */
+  /** Prints the commands that roll the secret back, for a user who has no keys. */
   void printRollbackAdvice() throws IOException, InterruptedException {
-    Optional<RetainedVersion> retainedVersion = findRetainedVersion();
-    if (retainedVersion.isPresent() && request.secretChoice().isLimitedToFields()) {
-      printFieldsAdvice(retainedVersion.get());
-    } else if (retainedVersion.isPresent()) {
+    Optional<RetainedVersion> retained = findRetainedVersion();
+    if (retained.isPresent() && request.secretChoice().isLimitedToFields()) {
+      printFieldsAdvice(retained.get());
+    } else if (retained.isPresent()) {
+      CommandContext context = recovery.context();
       String name = request.displayPath(path().text());
-      retainedVersion
-          .get()
-          .laterWritesWarning()
-          .forEach(warning ->
-              recovery
-                  .context()
-                  .warn("Warning: %s %s if you roll it back.".formatted(name, textOf(warning))));
-      recovery
-          .context()
-          .print(name + ": Nothing was changed. " + textOf(retainedVersion.get().adviceNote()));
+      for (Note warning : retained.get().laterWritesWarning()) {
+        context.warn("Warning: %s %s if you roll it back.".formatted(name, textOf(warning)));
+      }
+      context.print(name + ": Nothing was changed. " + textOf(retained.get().adviceNote()));
     }
   }
 
-  /**
-   * Prints the {@code recover} command that takes the chosen fields from a retained version. {@code
-   * vault kv rollback} would replace the other fields too.
-   */
-  private void printFieldsAdvice(RetainedVersion retainedVersion)
+  /** Suggests {@code recover}, because {@code vault kv rollback} would replace other fields too. */
+  private void printFieldsAdvice(RetainedVersion retained)
       throws IOException, InterruptedException {
-    if (Task.runOrEmptyOnPermanentFailure(() -> planIfExact(retainedVersion).isPresent())
-        .orElse(false)) {
+    if (Task.runOrEmptyOnPermanentFailure(() -> planIfExact(retained).isPresent()).orElse(false)) {
+      String advice =
+          "Nothing was changed. Vault still has a version from before the snapshot. To take the fields from it without keys, run:";
       recovery
-          .access()
           .commandRenderer()
-          .render(
-              SuggestedRecover.ofLiveVersion(request.withLiveVersion(retainedVersion.version())))
-          .map(
-              "Nothing was changed. Vault still has a version from before the snapshot. To take the fields from it without keys, run:"
-                  ::concat)
+          .render(SuggestedRecover.ofLiveVersion(request.withLiveVersion(retained.version())))
+          .map(advice::concat)
           .ifPresent(recovery.context()::print);
     }
   }
@@ -200,11 +182,8 @@ record RetainedVersionOffer(
   }
 
   private Suggestions suggestions() {
-    return Suggestions.of(
-        recovery.access().commandRenderer(),
-        SuggestedRecover.of(RecoverArguments.of(request), file.location(), Set.of()),
-        List.of(),
-        /* canSuggestInteractiveUndo= */ false);
+    return recovery.suggestionsFor(
+        SuggestedRecover.of(RecoverArguments.of(request), file.location(), Set.of()));
   }
 
   private PlanReport report(Plan plan) {

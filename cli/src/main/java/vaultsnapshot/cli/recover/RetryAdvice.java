@@ -35,11 +35,8 @@ final class RetryAdvice {
       return review;
     } finally {
       if (needsAdvice) {
-        execution
-            .context()
-            .inform(
-                "To retry with the snapshot that the search found, "
-                    + prompt.report().suggestions().retryAdvice());
+        String advice = prompt.report().suggestions().retryAdvice();
+        execution.context().inform("To retry with the snapshot that the search found, " + advice);
       }
     }
   }

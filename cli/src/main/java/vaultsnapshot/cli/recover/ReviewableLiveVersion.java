@@ -9,7 +9,6 @@ import vaultsnapshot.cli.approval.ReviewableRun;
 import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.suggest.RecoverArguments;
 import vaultsnapshot.cli.plan.suggest.SuggestedRecover;
-import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.RecordJson;
@@ -19,21 +18,8 @@ import vaultsnapshot.recovery.recover.api.PlannedLiveVersion;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /** A plan of {@code recover --live-version} as the CLI shows and confirms it. */
-final class ReviewableLiveVersion implements ReviewableRun {
-
-  private final SnapshotRecovery recovery;
-  private final PlannedLiveVersion plannedRun;
-
-  ReviewableLiveVersion(SnapshotRecovery recovery, PlannedLiveVersion plannedRun) {
-    this.recovery = recovery;
-    this.plannedRun = plannedRun;
-  }
-
-  @Override
-  public PlannedLiveVersion plannedRun() {
-    return plannedRun;
-  }
-
+record ReviewableLiveVersion(SnapshotRecovery recovery, PlannedLiveVersion plannedRun)
+    implements ReviewableRun {
   @Override
   public PlanReport report(Optional<PlanReport.Downtime> downtime) {
     return new PlanReport(
@@ -45,11 +31,7 @@ final class ReviewableLiveVersion implements ReviewableRun {
         plan(),
         downtime,
         List.of(),
-        Suggestions.of(
-            recovery.access().commandRenderer(),
-            SuggestedRecover.ofLiveVersion(plannedRun.request()),
-            List.of(),
-            /* canSuggestInteractiveUndo= */ false));
+        recovery.suggestionsFor(SuggestedRecover.ofLiveVersion(plannedRun.request())));
   }
 
   @Override

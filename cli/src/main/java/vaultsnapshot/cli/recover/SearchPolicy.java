@@ -25,10 +25,7 @@ final class SearchPolicy {
   enum Reason {
     /** The snapshot lacks some of the requested paths. */
     PATHS_ABSENT,
-    /**
-     * At some of the requested paths, the snapshot has nothing to recover, usually because it
-     * matches the running cluster.
-     */
+    /** At some paths, the snapshot has nothing to recover, usually because nothing differs. */
     PATHS_UNCHANGED,
     /**
      * The plan has nothing to write. Its result ("Nothing was changed") is only printed if the
@@ -62,10 +59,7 @@ final class SearchPolicy {
 
   sealed interface Event {}
 
-  /**
-   * The event that a plan is ready for review, either from the initially selected snapshot or from
-   * one that a search found.
-   */
+  /** A plan is ready for review, from the first snapshot or from one that a search found. */
   record Planned(
       boolean isEmpty,
       List<RequestedPath> paths,
@@ -73,11 +67,11 @@ final class SearchPolicy {
       int nextOlderNumber)
       implements Event {}
 
-  /** The event that the user chose {@code [o]lder} instead of approving the plan. */
+  /** The user chose {@code [o]lder} instead of approving the plan. */
   record OlderRequested(List<RequestedPath> paths, int startNumber) implements Event {}
 
   /**
-   * The event that a plan was shown and then applied, declined or found to be empty.
+   * A plan was shown and then applied, declined or found to be empty.
    *
    * @param prefixesNeedingOverwrite the requested path prefixes under which items differ, but none
    *     can be recovered without {@code --overwrite}
@@ -93,15 +87,13 @@ final class SearchPolicy {
 
   record Answered(boolean isYes) implements Event {}
 
-  /** The event that a search found no suitable snapshot. */
+  /** A search found no suitable snapshot. */
   record Exhausted() implements Event {}
 
-  /** The event that a search skipped all of its snapshots, or its question got no valid answer. */
+  /** A search skipped all of its snapshots, or its question got no valid answer. */
   record SearchFailed() implements Event {}
 
-  /**
-   * The event that the user chose a version of the only requested secret, and its plan has ended.
-   */
+  /** The user chose a version of the only requested secret, and that version's plan has ended. */
   record VersionReviewed(boolean isComplete) implements Event {}
 
   /** The outcome of a plan. Requested paths that the snapshot lacks don't count against it. */
@@ -124,10 +116,7 @@ final class SearchPolicy {
     REVIEW,
     ASK,
     SEARCH,
-    /**
-     * Plan again from the snapshot whose plan the user skipped, because no older snapshot gave a
-     * different plan.
-     */
+    /** Plan again from the snapshot that the user skipped, because no older one differs. */
     REPLAN_SKIPPED,
     FINISH
   }
@@ -194,9 +183,8 @@ final class SearchPolicy {
     return Step.REVIEW;
   }
 
-  private Step stepAfter(OlderRequested olderRequest) {
-    pendingSearches.push(
-        new Search(Reason.OLDER_REQUESTED, olderRequest.paths(), olderRequest.startNumber()));
+  private Step stepAfter(OlderRequested event) {
+    pendingSearches.push(new Search(Reason.OLDER_REQUESTED, event.paths(), event.startNumber()));
     return Step.SEARCH;
   }
 
@@ -264,7 +252,6 @@ final class SearchPolicy {
   }
 
   private Step afterExhaustedSearch() {
-
     return pendingSearches.element().reason() == Reason.OLDER_REQUESTED
         ? Step.REPLAN_SKIPPED
         : abandonSearch();

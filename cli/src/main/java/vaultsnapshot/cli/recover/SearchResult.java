@@ -79,7 +79,6 @@ record SearchResult(OlderSnapshots candidates, List<SnapshotOutcome> verdicts) {
     return List.copyOf(advice.values());
   }
 
-  /** Returns the location of the newest snapshot that was skipped for its keys or cluster ID. */
   Optional<String> newestOtherClusterLocation() {
     return verdictsOfType(OfOtherCluster.class).stream()
         .map(verdict -> verdict.entry().location())

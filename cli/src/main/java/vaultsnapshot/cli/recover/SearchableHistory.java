@@ -18,7 +18,6 @@ import vaultsnapshot.cli.selection.SnapshotSelector;
  * <p>{@link SearchPolicy} knows snapshots only by number: 1 is the newest in the history.
  */
 final class SearchableHistory implements AutoCloseable {
-  /** The number that tells {@link SearchPolicy} that no snapshot is left. */
   static final int NO_SNAPSHOT = 0;
 
   private final CommandContext context;
@@ -26,12 +25,7 @@ final class SearchableHistory implements AutoCloseable {
   private final String snapshotArgument;
   private Optional<SnapshotHistory> openedHistory = Optional.empty();
 
-  /**
-   * Prepares the history, without reading it.
-   *
-   * @param snapshotArgument the command-line value that selects the first snapshot, such as
-   *     "newest", a time or a file
-   */
+  /** The {@code snapshotArgument} selects the first snapshot: "newest", a time or a file. */
   SearchableHistory(CommandContext context, Interaction interaction, String snapshotArgument) {
     this.context = context;
     this.interaction = interaction;

@@ -39,9 +39,7 @@ record StrayArgumentCheck(
     Optional<OlderSnapshots> list() throws IOException, InterruptedException;
   }
 
-  /**
-   * Refuses the words that need no snapshot to be judged, so that nobody enters keys for nothing.
-   */
+  /** Refuses what can be judged without a snapshot, so that nobody enters keys for nothing. */
   void requireNoObviousLeftovers() throws IOException, InterruptedException {
     for (int index : typedLine().positionalIndexes()) {
       if (leftoverWords.isObviouslyLeftover(index) && !probeClusterForPath(index)) {
@@ -176,10 +174,8 @@ record StrayArgumentCheck(
                 file -> recovery.gate().openUncheckedForAdvice(file, chosenSnapshot))) {
           isFound.set(mayHavePath(new SnapshotMounts(candidate.snapshot()), index));
         } catch (ExplainedException unreadable) {
-          context()
-              .inform(
-                  "Not searched: %s: %s"
-                      .formatted(Printable.escapeLine(entry.name()), unreadable.getMessage()));
+          String name = Printable.escapeLine(entry.name());
+          context().inform("Not searched: %s: %s".formatted(name, unreadable.getMessage()));
         }
         return isFound.get();
       });

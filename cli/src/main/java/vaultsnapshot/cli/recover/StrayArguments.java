@@ -39,8 +39,6 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
   /**
    * Fails for {@code secret/app/ --exclude secret/app/a secret/app/b}, which would recover {@code
    * b}. As a PATH, that word adds nothing, so it was meant as another exclusion.
-   *
-   * @param pathsFromFile the paths of the {@code --paths} file
    */
   void requireOnePathPerExclude(List<RequestedPath> pathsFromFile) throws InvalidInputException {
     List<Integer> pathIndexes = line.positionalIndexes();
@@ -93,7 +91,8 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
   }
 
   /**
-   * A relative name such as backups/vault.snap doesn't count: a secret can be named like a file.
+   * A local file must have no directory, or start with /, ./ or ../. A name such as
+   * backups/vault.snap could be a secret.
    */
   private static boolean isSnapshotLocation(String word) {
     return word.startsWith("s3://")

@@ -26,9 +26,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
-/**
- * What a {@link SnapshotWalk} tells the user between plans. It remembers what they already know.
- */
+/** Tells the user what happens between the plans of a {@link SnapshotWalk}, without repeats. */
 final class WalkMessages {
   private final SnapshotRecovery recovery;
   private final CommandContext context;
@@ -45,11 +43,7 @@ final class WalkMessages {
   /** Whether some path had nothing to recover in any snapshot that was read. */
   private boolean hasFoundNothingAtSomePath;
 
-  /**
-   * Prepares the messages of one run.
-   *
-   * @param namespaces the prefixes of the namespaces in the first snapshot
-   */
+  /** The {@code namespaces} are the prefixes of those in the first snapshot. */
   WalkMessages(
       SnapshotRecovery recovery,
       SearchableHistory history,
@@ -115,11 +109,7 @@ final class WalkMessages {
     return texts.question(search, history.startingAt(search.startNumber()), keepsCredentials);
   }
 
-  /**
-   * Reports a search that found no plan, and returns the event that this is for the policy.
-   *
-   * @param searchRequest the request, limited to the paths that were searched for
-   */
+  /** Reports a search that found no plan, and returns whether it has failed or merely ended. */
   Event reportNoPlanFound(
       Search search, SearchResult result, RecoveryRequest searchRequest, SnapshotPlan shownPlan)
       throws IOException, InterruptedException {
@@ -190,9 +180,8 @@ final class WalkMessages {
         hasFoundNothingAtSomePath = true;
         suggestCheckingAccess(planInReview.plan(), request);
         suggestPreviousVersion(planInReview, request);
-        recovery
-            .execution()
-            .finish(planInReview.outcome().report(), planInReview.outcome().result());
+        SnapshotRecovery.Outcome outcome = planInReview.outcome();
+        recovery.execution().finish(outcome.report(), outcome.result());
       }
       case NOTHING_AT_PATHS -> {
         hasFoundNothingAtSomePath = true;
@@ -241,8 +230,7 @@ final class WalkMessages {
                 Stream.of("auth/", "identity/", PolicyName.API_PREFIX).map(prefix::concat))
             .map(FullPath::new)
             .toList();
-    texts.suggestCheckingAccess(
-        recovery.access().commandRenderer(), plan.opened().file(), accessPaths);
+    texts.suggestCheckingAccess(recovery.commandRenderer(), plan.opened().file(), accessPaths);
   }
 
   private Optional<String> diffSinceCommand(SnapshotPlan plan) {
@@ -253,6 +241,6 @@ final class WalkMessages {
         plan.plannedRun().recoveryPlan().selectedPaths().stream()
             .map(path -> new FullPath(path.path()))
             .toList();
-    return Optional.of(recovery.access().commandRenderer().diffSinceLine(paths));
+    return Optional.of(recovery.commandRenderer().diffSinceLine(paths));
   }
 }

@@ -14,24 +14,15 @@ final class ClientTexts {
 
   private ClientTexts() {}
 
-  /**
-   * Returns the step for clients that retry with a secret ID that the restore has removed.
-   *
-   * @param program {@code vault} or {@code bao}
-   */
-  static String lockoutStep(String program, CommandRenderer commands) {
+  /** Returns the step for clients that retry with a secret ID that the restore has removed. */
+  static String lockoutStep(String cliProgram, CommandRenderer commands) {
     return "Stop the clients whose secret ID is newer than the snapshot, such as Vault Agent. Their failed logins lock out the whole AppRole, even for a new secret ID. Then list any lockouts, and lift each one:"
-        + commands.vaultCliLine(program, List.of("read", "-format", "json", "sys/locked-users"))
+        + commands.vaultCliLine(cliProgram, List.of("read", "-format", "json", "sys/locked-users"))
         + commands.vaultCliLine(
-            program, List.of("write", "-f", "sys/locked-users/MOUNT_ACCESSOR/unlock/ROLE_ID"));
+            cliProgram, List.of("write", "-f", "sys/locked-users/MOUNT_ACCESSOR/unlock/ROLE_ID"));
   }
 
-  /**
-   * Returns the steps that Vault's clients need after a restore, in order. A step that doesn't
-   * apply is an empty string.
-   *
-   * @param lockoutStep the text of {@link #lockoutStep}
-   */
+  /** Returns the steps in order. One that doesn't apply is an empty string. */
   static List<String> steps(
       Optional<Consequences> knownConsequences, String lockoutStep, ListLimit listLimit) {
     if (knownConsequences.isEmpty()) {

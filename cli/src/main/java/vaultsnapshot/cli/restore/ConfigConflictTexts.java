@@ -2,6 +2,7 @@ package vaultsnapshot.cli.restore;
 
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import vaultsnapshot.recovery.restore.RestoreImpact;
 import vaultsnapshot.recovery.snapshot.edit.ConfigFileDeclarations;
 
@@ -10,14 +11,10 @@ import vaultsnapshot.recovery.snapshot.edit.ConfigFileDeclarations;
  * configuration file, and can conflict with those in a snapshot.
  */
 final class ConfigConflictTexts {
-  private static final String MANUAL_PAGE = "docs/outage/no-active-node.md";
 
   private ConfigConflictTexts() {}
 
-  /**
-   * Returns a warning if the snapshot's audit devices or plugins may conflict with OpenBao's
-   * configuration file, or else an empty string.
-   */
+  /** Returns an empty string if no conflict is possible. */
   static String planWarning(RestoreImpact impact) {
     if (!impact.mayConflictWithDeclarations()) {
       return "";
@@ -27,10 +24,7 @@ final class ConfigConflictTexts {
         + remedy(impact.declarations());
   }
 
-  /**
-   * Returns advice for a restore that failed after the snapshot was sent, in case a conflict with
-   * OpenBao's configuration file keeps every node from becoming active.
-   */
+  /** Returns advice for a restore that failed after the snapshot was sent. */
   static Optional<String> failureAdvice(RestoreImpact impact) {
     if (impact.declarations().filter(ConfigFileDeclarations::isEmpty).isPresent()) {
       return Optional.empty();
@@ -42,16 +36,14 @@ final class ConfigConflictTexts {
   }
 
   private static String remedy(Optional<ConfigFileDeclarations> declarations) {
-    String blocks =
-        declarations
-            .map(configFile ->
-                configFile.blockHeaders().stream()
-                    .map("\n  "::concat)
-                    .collect(Collectors.joining()))
-            .map(" The configuration file has these blocks:"::concat)
-            .orElse("");
-    return ("remove the 'audit' or 'plugin' block mentioned in the log from each"
-            + " node's configuration file, restart the nodes, and follow %s.%s")
-        .formatted(MANUAL_PAGE, blocks);
+    String remedy =
+        "remove the 'audit' or 'plugin' block mentioned in the log from each node's configuration file, restart the nodes, and follow docs/outage/no-active-node.md.";
+    if (declarations.isEmpty()) {
+      return remedy;
+    }
+    Stream<String> lines = declarations.get().blockHeaders().stream().map("\n  "::concat);
+    return remedy
+        + " The configuration file has these blocks:"
+        + lines.collect(Collectors.joining());
   }
 }

@@ -74,10 +74,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
         + row("", listAllHint());
   }
 
-  /**
-   * Returns the plan's "Access" row, which lists the access changes that the restore makes. The
-   * plan shows it before all other changes.
-   */
+  /** The plan shows this row before all other changes. */
   String accessRow() {
     return row(
         "Access",
@@ -86,9 +83,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
             sortedAccessChanges().map(this::describe).toList()));
   }
 
-  /**
-   * Returns a line for each risk, to repeat before the prompt. It is empty if that risk is absent.
-   */
+  /** Returns a line for each risk, to repeat before the prompt. An absent risk gives "". */
   List<String> recap() {
     List<String> accessPaths =
         sortedAccessChanges().map(change -> Printable.shellWord(change.path().text())).toList();
@@ -178,11 +173,8 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
             .collect(Collectors.groupingBy(Lease::groupLabel, TreeMap::new, Collectors.toList()));
     List<String> lines = new ArrayList<>();
     leasesByRole.forEach((role, roleLeases) -> {
-      lines.add(
-          role
-              + ": "
-              + Amounts.count(
-                  roleLeases.size(), roleLeases.getFirst().isToken() ? "token" : "lease"));
+      String noun = roleLeases.getFirst().isToken() ? "token" : "lease";
+      lines.add(role + ": " + Amounts.count(roleLeases.size(), noun));
       if (listAll) {
         roleLeases.forEach(lease -> lines.add("  " + lease.id()));
       }
@@ -199,10 +191,7 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
         : "";
   }
 
-  /**
-   * Returns the heading {@code heading} followed by one indented line per member, or an empty
-   * string if there are no members.
-   */
+  /** Returns the heading and an indented line for each member, or "" without members. */
   String formatList(String heading, List<String> members) {
     return formatList(heading, members, listLimit);
   }
@@ -223,7 +212,6 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
         heading, members, new ListLimit(Math.max(listLimit.maxEntries(), MIN_RISKS_SHOWN)));
   }
 
-  /** Escapes a line for the terminal, and keeps its two-space indentation if it has one. */
   private static String escapeKeepingIndent(String line) {
     return (line.startsWith("  ") ? "  " : "") + Printable.escapeLine(line.strip());
   }

@@ -11,17 +11,12 @@ import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
 import vaultsnapshot.recovery.restore.check.SourceClusterState;
 
-/**
- * Finds out from the user whether a restore makes a test copy, or takes over the snapshot's leases.
- */
+/** Asks the user whether a restore makes a test copy, or takes over the snapshot's leases. */
 record CopyOrMove(CommandContext context, SelectedSnapshot snapshot, ClusterComparison comparison) {
   private static final String SAME_OR_CLONE_ADVICE =
       "If this is the snapshot's cluster on new nodes, add --move. If it is a separate clone, add --copy, or it will rotate and delete credentials that the original still uses";
 
-  /**
-   * Asks if the answer matters, neither {@code --copy} nor {@code --move} was given, and there is a
-   * terminal.
-   */
+  /** Asks on a terminal, unless an option has decided it or the answer makes no difference. */
   SourceClusterState askIfUnknown(SourceClusterState requestedState)
       throws IOException, InterruptedException {
     SourceClusterState sourceState = requestedState;
@@ -50,10 +45,7 @@ record CopyOrMove(CommandContext context, SelectedSnapshot snapshot, ClusterComp
     }
   }
 
-  /**
-   * Warns if nobody has chosen. The default is a move, which harms a source cluster that is still
-   * running.
-   */
+  /** Warns if nobody has chosen: the default is a move, which harms a running source cluster. */
   static String undecidedWarning(RestorePlan plan) {
     if (!plan.comparison().isCopyOrMoveUndecided(plan.sourceState())) {
       return "";
@@ -63,9 +55,7 @@ record CopyOrMove(CommandContext context, SelectedSnapshot snapshot, ClusterComp
         : "If the snapshot's source cluster is still running, add --copy. Without it, both clusters will manage the same database and cloud users, and this one will rotate or delete credentials that are still in use.\nIf the source cluster is gone, add --move.";
   }
 
-  /**
-   * A cluster whose nodes were replaced is "still running", but must not become a copy of itself.
-   */
+  /** Such a cluster would answer "still running", but must not become a test copy of itself. */
   private static boolean mayBeSameCluster(ClusterComparison comparison) {
     return comparison.sourceRelation() == ClusterComparison.SourceRelation.OTHER_NODES;
   }

@@ -28,10 +28,7 @@ record DamagedRecordTexts(DamagedRecordsInRestore damage) {
     return row("Damaged", describeSnapshotDamage(), describeClusterDamage()) + revokeRow();
   }
 
-  /**
-   * Repeats the snapshot's damaged records in the result, because nobody reviews the plan in a
-   * scripted run.
-   */
+  /** Repeats the snapshot's damaged records, because nobody reviews the plan in a scripted run. */
   String resultRows() {
     return row("Damaged", describeSnapshotDamage()) + revokeRow();
   }

@@ -14,7 +14,6 @@ import vaultsnapshot.recovery.restore.consequences.ItemChanges;
 /** Describes the changes since a snapshot, which a restore reverts. */
 record LostItemTexts(ItemChanges items, List<Consequences.AccessRow> accessChanges) {
 
-  /** Returns the counts, followed by the {@link #summary}. */
   String planText() {
     long changeCount = items.addedCount() + items.changedCount() + items.deletedCount();
     if (changeCount == 0) {

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.cluster.RestoreStageTexts;
@@ -32,7 +33,6 @@ final class NextSteps {
 
   private NextSteps() {}
 
-  /** Returns the message that says where the pre-restore backup is, and how to roll back to it. */
   static String describeBackup(RestorePlan plan, String backupLocation, CommandRenderer commands) {
     ClusterComparison comparison = plan.comparison();
     if (comparison.target().contents().isEmpty()) {
@@ -103,7 +103,8 @@ final class NextSteps {
                 + rewriteRows
             : headline(result, rewriteRows)
                 + rewriteRows
-                + mountAndPolicyRows(result, listLimit)
+                + RestoreTexts.mountRows(result.mountCheck(), listLimit)
+                + RestoreTexts.policyRows(result.policyCheck(), listLimit)
                 + pauseMessage(plan, result, commands);
     outcome += RestoreTexts.lastingWarningsRow(plan);
     RevocationTexts revocations = new RevocationTexts(plan.target(), commands);
@@ -156,10 +157,7 @@ final class NextSteps {
     return outcome + formatSteps(steps);
   }
 
-  /**
-   * Formats the steps as a numbered list under "Next steps:", skipping empty ones. Continuation
-   * lines are indented to align with their step's text.
-   */
+  /** Numbers the steps, and skips the empty ones. */
   static String formatSteps(List<String> steps) {
     StringBuilder text = new StringBuilder("Next steps:");
     int number = 1;
@@ -186,13 +184,11 @@ final class NextSteps {
 
   private static String loginAdvice(RestorePlan plan) {
     List<String> keptCredentials = new ArrayList<>();
-    if (plan.impact()
-        .operatorLogin()
-        .filter(OperatorLogin::keepsUnsealOrRecoveryKeys)
-        .isPresent()) {
+    Optional<OperatorLogin> login = plan.impact().operatorLogin();
+    if (login.filter(OperatorLogin::keepsUnsealOrRecoveryKeys).isPresent()) {
       keptCredentials.add(plan.target().seal().isShamir() ? "unseal keys" : "recovery keys");
     }
-    if (plan.impact().operatorLogin().filter(OperatorLogin::keepsRootTokens).isPresent()) {
+    if (login.filter(OperatorLogin::keepsRootTokens).isPresent()) {
       keptCredentials.add("root tokens");
     }
     if (plan.sourceState() == SourceClusterState.STILL_RUNNING) {
@@ -211,11 +207,6 @@ final class NextSteps {
             .formatted(String.join(" and ", keptCredentials), revivedLoginsText);
   }
 
-  private static String mountAndPolicyRows(RestoreResult result, ListLimit listLimit) {
-    return RestoreTexts.mountRows(result.mountCheck(), listLimit)
-        + RestoreTexts.policyRows(result.policyCheck(), listLimit);
-  }
-
   private static String headline(RestoreResult result, String rewriteRows) {
     if (!result.isClusterUsable()) {
       return "The cluster has the snapshot's data, but clients can't use all of it yet. Fix the problems listed here.\n";
@@ -225,10 +216,7 @@ final class NextSteps {
         : "Restored, with these differences from the snapshot:\n";
   }
 
-  /**
-   * Returns the message for a snapshot that was taken during a pause, and so contains its rate
-   * limit quotas.
-   */
+  /** A snapshot that was taken during a pause contains its rate limit quotas. */
   private static String pauseMessage(
       RestorePlan plan, RestoreResult result, CommandRenderer commands) {
     if (result.pauseState().equals(PauseState.NONE)) {

@@ -27,11 +27,7 @@ public record IntervalSummary(
   private static final int MAX_LINES = 10;
   private static final List<Kind> KIND_ORDER = List.of(Kind.DELETED, Kind.CHANGED, Kind.ADDED);
 
-  /**
-   * Summarizes the comparison of two snapshots.
-   *
-   * @param unreadableCount the number of unreadable snapshots between the two
-   */
+  /** Summarizes two snapshots, between which lie {@code unreadableCount} unreadable ones. */
   public static IntervalSummary of(SnapshotDiff diff, int unreadableCount) {
     List<String> gaps = new ArrayList<>(ofUnreadable(unreadableCount).gaps());
     if (!diff.unreadableItems().isEmpty()) {
@@ -67,20 +63,13 @@ public record IntervalSummary(
     return change.kind() != Kind.ADDED || LockoutKind.ofPath(change.path()).isPresent();
   }
 
-  /**
-   * Returns a summary with no changes, only a count of unreadable snapshots. It stands for the
-   * snapshots before the first readable one or after the last.
-   */
-  public static IntervalSummary ofUnreadable(int unreadableCount) {
-    return new IntervalSummary(
-        List.of(),
-        Map.of(),
-        unreadableCount == 0
-            ? List.of()
-            : List.of(Amounts.count(unreadableCount, "unreadable snapshot")));
+  /** Counts the unreadable snapshots before the first readable one, or after the last. */
+  public static IntervalSummary ofUnreadable(int count) {
+    List<String> gaps =
+        count == 0 ? List.of() : List.of(Amounts.count(count, "unreadable snapshot"));
+    return new IntervalSummary(List.of(), Map.of(), gaps);
   }
 
-  /** Returns whether it is certain that nothing has changed. */
   public boolean isCertainlyUnchanged() {
     return countsByKind.isEmpty() && gaps.isEmpty();
   }
@@ -103,9 +92,7 @@ public record IntervalSummary(
     return String.join(", ", parts(namedCount));
   }
 
-  /**
-   * Returns a line for each change that can break clients. The other counts follow the last one.
-   */
+  /** Returns a line for each change that can break clients, followed by the other counts. */
   public List<String> lines(Layout layout, int indent) {
     int namedCount = (int) firstChanges.stream().filter(IntervalSummary::mayBreakClients).count();
     if (namedCount == 0) {
@@ -144,10 +131,6 @@ public record IntervalSummary(
     return pathWithMarker(change) + (change.createdAgain() ? " (created again)" : "");
   }
 
-  /**
-   * Returns the changed path, preceded by + if it was added, ~ if it was changed, or - if it was
-   * deleted.
-   */
   public static String pathWithMarker(Change change) {
     return switch (change.kind()) {
           case ADDED -> "+ ";

@@ -19,7 +19,6 @@ import vaultsnapshot.recovery.plan.SnapshotWarning;
 /**
  * The first lines of a plan: its cluster, its snapshots, and warnings about those snapshots.
  *
- * @param snapshotsShownWithLocation the snapshots whose locations the header shows
  * @param explanations the background that the command didn't print while it ran, to keep its output
  *     short
  * @param printedWarnings the warnings that the plan's reader has already seen
@@ -67,8 +66,7 @@ record PlanHeader(
   /** Returns the snapshots whose location the user has neither typed nor been shown. */
   private static List<PlanReport.Snapshot> snapshotsWithUnseenLocation(
       PlanReport report, CommandContext context) {
-    boolean hasPrintedLocations = context.outputMode().printsOnScreen(TextKind.SNAPSHOT_IN_USE);
-    if (hasPrintedLocations) {
+    if (context.outputMode().printsOnScreen(TextKind.SNAPSHOT_IN_USE)) {
       return List.of();
     }
     return report.snapshots().stream()

@@ -68,15 +68,13 @@ public final class PlanTimes {
     return formatOmittingSameDate(time, window.start().orElse(time)).replaceFirst(":00$", "");
   }
 
-  /** The time at which an item was written, and that time formatted for a plan. */
   record WriteTime(Instant time, String text) {}
 
   static List<WriteTime> formatWriteTimes(List<Instant> times, PlanReport report) {
+    // A date is omitted if the user has typed it, or else if the plan's header shows it.
+    Optional<Instant> typedTime = report.window().start().or(report.window()::end);
     Instant referenceTime =
-        report
-            .window()
-            .start()
-            .or(report.window()::end)
+        typedTime
             .or(() -> report.snapshots().stream().map(PlanReport.Snapshot::takenAt).findFirst())
             .orElse(Instant.EPOCH);
     return times.stream()
@@ -85,19 +83,14 @@ public final class PlanTimes {
         .toList();
   }
 
-  /**
-   * Shortens an ISO time on the same day as {@code referenceTime}. Any other text is returned as
-   * is.
-   */
+  /** Shortens an ISO time on the day of {@code referenceTime}. Other text stays as it is. */
   static String withoutDate(String text, Instant referenceTime) {
     return text.replaceFirst(
         "^" + referenceTime.atZone(ZoneOffset.UTC).toLocalDate() + "T(.*)Z$", "$1");
   }
 
-  /** Formats a time, without its date if {@code referenceTime} is on the same day. */
   private static String formatOmittingSameDate(Instant time, Instant referenceTime) {
-    return DATE_TIME_FORMAT
-        .format(time)
-        .replace(DATE_TIME_FORMAT.format(referenceTime).replaceFirst(" .*", " "), "");
+    String datePrefix = formatWithoutZone(referenceTime).replaceFirst(" .*", " ");
+    return formatWithoutZone(time).replace(datePrefix, "");
   }
 }

@@ -32,10 +32,7 @@ record Row(
     String sourceVersionText) {
   static final String DETAIL_INDENT = "      ";
 
-  /**
-   * The longest one-line row in output for scripts, which has no terminal width. A longer row gets
-   * a separate line for each detail.
-   */
+  /** The width of output for scripts, which has no terminal to measure. */
   private static final int PLAIN_WIDTH = 100;
 
   /** The order of edits in a line that may be cut off. */
@@ -63,14 +60,8 @@ record Row(
     }
   }
 
-  Row(
-      Marker marker,
-      String path,
-      boolean needsPause,
-      List<FieldDiff> fields,
-      List<PlanTimes.WriteTime> writeTimes,
-      Supplier<List<String>> notesSupplier) {
-    this(marker, path, needsPause, fields, writeTimes, notesSupplier, "");
+  static Row withoutDetails(Marker marker, String path) {
+    return new Row(marker, path, /* needsPause= */ false, List.of(), List.of(), List::of, "");
   }
 
   Row withNotes(List<String> newNotes) {
@@ -136,10 +127,7 @@ record Row(
                 .collect(Collectors.joining(", ", "written ", "")));
   }
 
-  /**
-   * Returns a description of each changed field. A policy's text is omitted, because it is shown as
-   * a diff instead.
-   */
+  /** Omits a policy's text, which is shown as a diff instead. */
   Stream<String> describeEdits() {
     return describeEdits(LOSSES_FIRST);
   }

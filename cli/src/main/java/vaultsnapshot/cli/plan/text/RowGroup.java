@@ -20,9 +20,7 @@ final class RowGroup {
   /** The largest group that can be shown with a line for each row. No screen has room for more. */
   private static final int MAX_ROWS = 40;
 
-  /** The most item names that a group lists. */
   private static final int MAX_NAMES = 1_000;
-
   private static final int MAX_EDIT_LINES = 3;
 
   enum Detail {
@@ -86,10 +84,6 @@ final class RowGroup {
     return rows;
   }
 
-  /**
-   * Returns whether all rows have the same field changes, so that the group needs to describe them
-   * only once.
-   */
   boolean hasSameEdits() {
     return hasSameEdits;
   }
@@ -102,10 +96,7 @@ final class RowGroup {
     return rows.size();
   }
 
-  /**
-   * Renders the group at the given level of detail, or returns nothing if the group has far too
-   * many rows for that level.
-   */
+  /** Returns nothing if the group has far too many rows for this level of detail. */
   Optional<List<Line>> render(Detail detail, Layout layout) {
     if (size() > (detail == Detail.NAMES ? MAX_NAMES : MAX_ROWS)) {
       return Optional.empty();

@@ -25,22 +25,12 @@ import vaultsnapshot.recovery.snapshot.names.IdentityPath;
  * rows among many similar ones.
  */
 final class RowGrouping {
-  /**
-   * The most rows in a very small group. In a shortened plan, such groups get a line for each row
-   * before larger groups get to list their item names.
-   */
+  /** A shortened plan gives each row of such a small group a line, before it lists other names. */
   static final int MAX_TINY_GROUP_ROWS = 3;
 
-  /**
-   * The longest gap between two KV writes in the same burst. A burst is a series of writes in quick
-   * succession, whose rows are grouped together.
-   */
+  /** KV writes that are at most this far apart form a burst, whose rows are grouped together. */
   private static final Duration BURST_GAP = Duration.ofMinutes(1);
 
-  /**
-   * The most bursts of writes, or distinct sets of field changes, that get a group each. The rows
-   * of any further ones share one group.
-   */
   private static final int MAX_GROUPS_PER_SPLIT = 3;
 
   private static final Pattern ITEM_KIND_PATTERN =
@@ -125,19 +115,12 @@ final class RowGrouping {
     return groupBy(rows, row -> ranks.getOrDefault(row, -1));
   }
 
-  /**
-   * Returns a function that maps a row to the start times of the bursts in which its item was
-   * written. A burst is a series of writes that are at most {@code BURST_GAP} apart.
-   */
+  /** Maps a row to the start times of the bursts in which its item was written. */
   private static Function<Row, Object> burstClassifier(List<Row> rows) {
     NavigableSet<Instant> burstStarts = new TreeSet<>();
     Instant burstEnd = Instant.MIN;
-    for (Instant time :
-        rows.stream()
-            .flatMap(row -> row.writeTimes().stream())
-            .map(PlanTimes.WriteTime::time)
-            .sorted()
-            .toList()) {
+    Stream<PlanTimes.WriteTime> writes = rows.stream().flatMap(row -> row.writeTimes().stream());
+    for (Instant time : writes.map(PlanTimes.WriteTime::time).sorted().toList()) {
       if (time.isAfter(burstEnd)) {
         burstStarts.add(time);
       }
@@ -150,7 +133,7 @@ final class RowGrouping {
             .toList();
   }
 
-  /** Returns the noun for a row's kind of item. */
+  /** Returns "user" for auth/userpass/users/ann, "policy" for sys/policies/acl/dev, and so on. */
   static String itemNounOf(Row row) {
     Matcher kind = ITEM_KIND_PATTERN.matcher(row.path());
     return IdentityPath.parseIfByName(row.path())

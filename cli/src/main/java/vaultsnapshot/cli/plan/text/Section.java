@@ -46,13 +46,8 @@ record Section(
     if (sharedMessages.isEmpty()) {
       return new Section(title, isRisky, rows);
     }
-    String reason =
-        sharedMessages
-            .getFirst()
-            .lines()
-            .findFirst()
-            .orElse("")
-            .replaceFirst("(?<=\\.) [^.]*:$", "");
+    String firstLine = sharedMessages.getFirst().lines().findFirst().orElse("");
+    String reason = firstLine.replaceFirst("(?<=\\.) [^.]*:$", "");
     return new Section(title, isRisky, rows, List.of(reason));
   }
 
@@ -92,18 +87,13 @@ record Section(
 
   List<Line> footer(Layout layout) {
     List<Line> lines = new ArrayList<>();
-    for (String note : sharedMessages) {
-      lines.addAll(
-          Line.wrap(
-              "    ", (lines.isEmpty() ? "For each of these: " : "") + note, Colour.NONE, layout));
+    for (String message : sharedMessages) {
+      String leadIn = lines.isEmpty() ? "For each of these: " : "";
+      lines.addAll(Line.wrap("    ", leadIn + message, Colour.NONE, layout));
     }
     if (!revertCommands.isEmpty()) {
-      lines.addAll(
-          Line.wrap(
-              "    ",
-              "To revert one anyway, run its command:\n" + String.join("\n", revertCommands),
-              Colour.NONE,
-              layout));
+      String text = "To revert one anyway, run its command:\n" + String.join("\n", revertCommands);
+      lines.addAll(Line.wrap("    ", text, Colour.NONE, layout));
     }
     return lines;
   }
@@ -122,7 +112,6 @@ record Section(
     return Line.wrap("", "%s (%d)".formatted(title, rows.size()), Colour.BOLD, layout);
   }
 
-  /** Returns all rows with all details. An empty line follows each section. */
   static List<Line> renderUnfolded(List<Section> sections, Layout layout) {
     List<Line> lines = new ArrayList<>();
     for (Section section : sections) {

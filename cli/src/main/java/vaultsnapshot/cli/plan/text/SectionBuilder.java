@@ -40,10 +40,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  */
 record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hint> hintsByPath) {
 
-  /**
-   * The most reasons for skipping that get a section of their own, in each category of skipped
-   * items. Every section needs a heading, even in a shortened plan.
-   */
+  /** The limit in each category. Every section needs a heading, even in a shortened plan. */
   private static final int MAX_SHARED_REASONS = 3;
 
   /** The notes that a replacement's comparison with the current item would repeat. */
@@ -79,30 +76,21 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     List<Skip> skippedItems =
         report.plan().skipped().stream().filter(skip -> isShown.test(skip.path())).toList();
     List<Section> sections = new ArrayList<>();
-    sections.add(
-        new Section("Irreversible changes", true, rows.getOrDefault(Risk.IRREVERSIBLE, List.of())));
-    sections.add(
-        new Section(
-            "Irreversible without the backup",
-            true,
-            rows.getOrDefault(Risk.NEEDS_BACKUP, List.of())));
-    sections.add(
-        new Section(
-            "Written " + PlanTimes.describeOutside(report.window()) + ", but will be reverted too",
-            true,
-            rows.getOrDefault(Risk.OUTSIDE_WINDOW, List.of())));
-    sections.add(
-        new Section("Access changes", true, rows.getOrDefault(Risk.CHANGES_ACCESS, List.of())));
+    sections.add(section("Irreversible changes", Risk.IRREVERSIBLE, rows));
+    sections.add(section("Irreversible without the backup", Risk.NEEDS_BACKUP, rows));
+    String outside = "Written " + PlanTimes.describeOutside(report.window());
+    sections.add(section(outside + ", but will be reverted too", Risk.OUTSIDE_WINDOW, rows));
+    sections.add(section("Access changes", Risk.CHANGES_ACCESS, rows));
     sections.addAll(skipSections(skippedItems.stream().filter(Skip::isFailure).toList()));
-    sections.add(
-        new Section(
-            rows.size() > 1 ? "Other changes" : "Changes",
-            false,
-            rows.getOrDefault(Risk.NONE, List.of())));
+    sections.add(section(rows.size() > 1 ? "Other changes" : "Changes", Risk.NONE, rows));
     sections.addAll(skipSections(skippedItems.stream().filter(skip -> !skip.isFailure()).toList()));
     sections.addAll(excludedSections());
     sections.removeIf(section -> section.rows().isEmpty());
     return sections;
+  }
+
+  private static Section section(String title, Risk risk, Map<Risk, List<Row>> rows) {
+    return new Section(title, /* isRisky= */ risk != Risk.NONE, rows.getOrDefault(risk, List.of()));
   }
 
   List<Section> skipSections(List<Skip> skippedItems) {
@@ -151,7 +139,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
         skips.stream()
             .map(skip -> relativePath(skip.path()))
             .map(path -> new SecretsInArguments(List.of(path)).hideIn(path))
-            .map(path -> new Row(Marker.FAILURE, path, false, List.of(), List.of(), List::of))
+            .map(path -> Row.withoutDetails(Marker.FAILURE, path))
             .toList());
   }
 
@@ -162,19 +150,15 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
   private List<Section> sectionsByReason(List<Skip> skips) {
     String title = title(skips.getFirst().category());
     boolean isRisky = skips.getFirst().isFailure();
-    // Group the items by their messages. The messages are rendered with an empty list of paths, so
-    // that they don't differ merely by the path in their suggested commands.
-    Map<List<String>, List<Skip>> skipsByMessages =
-        skips.stream()
-            .collect(
-                Collectors.groupingBy(
-                    skip ->
-                        notesOf(skip, List.of()).stream()
-                            .map(DeniedRequest::withoutItemPath)
-                            .toList(),
-                    LinkedHashMap::new,
-                    Collectors.toList()));
-    skipsByMessages.remove(List.<String>of());
+    Map<List<String>, List<Skip>> skipsByMessages = new LinkedHashMap<>();
+    for (Skip skip : skips) {
+      // Without paths, the messages of items with the same reason are equal.
+      List<String> messages =
+          notesOf(skip, List.of()).stream().map(DeniedRequest::withoutItemPath).toList();
+      if (!messages.isEmpty()) {
+        skipsByMessages.computeIfAbsent(messages, _ -> new ArrayList<>()).add(skip);
+      }
+    }
     List<List<Skip>> groups =
         skipsByMessages.values().stream()
             .filter(group -> group.size() > 1)
@@ -182,24 +166,18 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
             .limit(MAX_SHARED_REASONS)
             .toList();
     Set<Skip> groupedSkips = groups.stream().flatMap(List::stream).collect(Collectors.toSet());
-    List<Section> sections = new ArrayList<>();
-    sections.add(
-        new Section(
-            title,
-            isRisky,
-            skips.stream()
-                .filter(skip -> !groupedSkips.contains(skip))
-                .map(skip -> row(skip, () -> notesOf(skip, List.of(skip.path()))))
-                .toList()));
+    List<Row> otherRows =
+        skips.stream()
+            .filter(skip -> !groupedSkips.contains(skip))
+            .map(skip -> row(skip, () -> notesOf(skip, List.of(skip.path()))))
+            .toList();
+
+    List<Section> sections = new ArrayList<>(List.of(new Section(title, isRisky, otherRows)));
     for (List<Skip> group : groups) {
-      sections.add(
-          new Section(
-              title,
-              isRisky,
-              group.stream().map(skip -> row(skip, List::of)).toList(),
-              notesOf(group.getFirst(), group.stream().map(Skip::path).toList()).stream()
-                  .map(DeniedRequest::rewordAsExample)
-                  .toList()));
+      List<Row> rows = group.stream().map(skip -> row(skip, /* notes= */ List::of)).toList();
+      List<String> notes = notesOf(group.getFirst(), group.stream().map(Skip::path).toList());
+      List<String> messages = notes.stream().map(DeniedRequest::rewordAsExample).toList();
+      sections.add(new Section(title, isRisky, rows, messages));
     }
     sections.removeIf(section -> section.rows().isEmpty());
     return sections.stream().map(this::condenseIfCompact).toList();
@@ -212,9 +190,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
   List<Section> excludedSections() {
     List<Row> rows =
         report.excludedPaths().stream()
-            .map(path ->
-                new Row(
-                    Marker.UNTOUCHED, relativePath(path), false, List.of(), List.of(), List::of))
+            .map(path -> Row.withoutDetails(Marker.UNTOUCHED, relativePath(path)))
             .toList();
     return rows.isEmpty()
         ? List.of()
@@ -338,21 +314,18 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
         false,
         Stream.concat(skip.fields().stream(), hint.flatMap(Hint::policyDiff).stream()).toList(),
         List.of(),
-        () -> Stream.concat(notes.get().stream(), hint.map(Hint::text).stream()).toList());
+        () -> Stream.concat(notes.get().stream(), hint.map(Hint::text).stream()).toList(),
+        /* sourceVersionText= */ "");
   }
 
-  private List<String> notesOf(Skip skip, List<FullPath> itemsSharingMessage) {
+  private List<String> notesOf(Skip skip, List<FullPath> paths) {
     List<NoteRenderer> reasons =
         skip.reasons().stream()
             // Omit these two reasons, because the section's heading already states them.
             .filter(note -> !note.is(OmissionReason.ADDED) && !note.is(OmissionReason.DIFFERS))
             .map(note ->
                 new NoteRenderer(
-                    report.operation(),
-                    report.suggestions(),
-                    skip.path(),
-                    itemsSharingMessage,
-                    note))
+                    report.operation(), report.suggestions(), skip.path(), paths, note))
             .toList();
     List<String> notes = new ArrayList<>(reasons.stream().map(NoteRenderer::rowText).toList());
     notes.addAll(MergeSkipTexts.remedies(reasons, outputMode));

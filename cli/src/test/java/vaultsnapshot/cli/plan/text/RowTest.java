@@ -16,7 +16,7 @@ final class RowTest {
       fields.add(new FieldDiff.Sensitive("setting_" + i, FieldDiff.Edit.ADD));
     }
     fields.add(new FieldDiff.Sensitive("token", FieldDiff.Edit.CHANGE));
-    Row row = new Row(Row.Marker.UPDATE, "secret/db", false, fields, List.of(), List::of);
+    Row row = new Row(Row.Marker.UPDATE, "secret/db", false, fields, List.of(), List::of, "");
 
     assertThat(row.summaryLine(new Layout(80)).text()).contains("replace token").endsWith("...");
     assertThat(row.lines(new Layout(80)).get(1).text()).endsWith("replace token");
