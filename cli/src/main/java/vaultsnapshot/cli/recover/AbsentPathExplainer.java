@@ -25,6 +25,8 @@ final class AbsentPathExplainer {
   private final CommandContext context;
   private final PlanReport report;
   private final boolean mayNeedNamespaceHint;
+
+  // Each reason is printed once: some may come before a search, and the rest after it.
   private boolean hasListedPaths;
   private boolean hasExplainedPaths;
 
@@ -32,6 +34,7 @@ final class AbsentPathExplainer {
     this.execution = execution;
     this.context = execution.context();
     this.report = report;
+    // If only fields are missing, the secret was found, so its namespace is right.
     this.mayNeedNamespaceHint =
         hasNamespaces
             && report.plan().skipped().stream()
@@ -88,10 +91,10 @@ final class AbsentPathExplainer {
                     .collect(Collectors.joining("\n")))
             .filter(text -> !text.isEmpty())
             .toList();
-    (execution.options().listsAll(context)
-            ? texts
-            : new ListLimit(MAX_EXPLAINED_PATHS).shorten(texts))
-        .forEach(context::inform);
+    boolean listsAll = execution.options().listsAll(context);
+    List<String> shownTexts = listsAll ? texts : new ListLimit(MAX_EXPLAINED_PATHS).shorten(texts);
+    shownTexts.forEach(context::inform);
+
     // If backups have stopped, the newest snapshot can be older than the item.
     if (!texts.isEmpty() && !hasListedPaths && execution.interaction().isOnTerminal()) {
       Instant takenAt = report.snapshots().getFirst().takenAt();

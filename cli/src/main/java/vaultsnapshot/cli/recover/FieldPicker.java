@@ -22,7 +22,7 @@ import vaultsnapshot.recovery.recover.NearestNames;
 record FieldPicker(
     CommandContext context, List<FieldDiff> edits, Task<Set<String>> allNamesReader) {
 
-  /** Returns all missing fields without asking. Someone may have added them since the plan. */
+  /** Warns if none is missing, because someone has added them since the plan was made. */
   List<String> missingFieldsOrWarn() {
     List<String> missingFields = FieldDiff.Edit.ADD.namesIn(edits);
     if (missingFields.isEmpty()) {
@@ -55,7 +55,7 @@ record FieldPicker(
           context.askForLine(
               "Recover which fields? Type their names, or Enter to go back: ", "an answer");
       names = parseFieldNames(answer, offeredFields);
-      if (offeredFields.containsAll(names)) {
+      if (names.isEmpty() || offeredFields.containsAll(names)) {
         return names;
       }
       if (answer.matches("(?i)q|quit")) {
@@ -83,7 +83,7 @@ record FieldPicker(
       throws IOException, InterruptedException {
     String unknownName =
         names.stream().filter(name -> !offeredFields.contains(name)).findFirst().orElseThrow();
-    // Among only the offered fields, the nearest to "port" could be "password".
+    // Include the fields that don't differ, or a typed "port" could be corrected to "password".
     Set<String> knownNames = new HashSet<>(allNamesReader.run());
     edits.forEach(field -> knownNames.add(field.name()));
     String advice =
@@ -101,7 +101,7 @@ record FieldPicker(
     if (offeredFields.containsAll(words)) {
       return words;
     }
-    // A plan lists quoted names with commas.
+    // The user may have pasted a list from the plan, such as 'a b', 'c d'.
     return PathsFile.splitPaths(answer.replaceAll("(['\"]),(\\s|$)", "$1 ")).stream()
         .flatMap(word ->
             offeredFields.contains(word)

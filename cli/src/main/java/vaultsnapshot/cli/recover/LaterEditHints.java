@@ -26,7 +26,7 @@ record LaterEditHints(
   static final LaterEditHints NONE = new LaterEditHints("", "", RepeatedEdits.NONE);
 
   /**
-   * Compares a plan with that of the next newer snapshot.
+   * Finds the items that are also in the plan from the next snapshot, and so were edited again.
    *
    * @param newerPlan a plan from any newer snapshot, which must be open
    */
@@ -68,12 +68,13 @@ record LaterEditHints(
         RepeatedEdits.between(olderPlan.plannedRun(), next.plannedRun()));
   }
 
-  List<Hint> hintsFor(Plan plan, String location, CommandRenderer commandRenderer) {
+  List<Hint> hintsFor(Plan plan, String planLocation, CommandRenderer commandRenderer) {
+    if (!planLocation.equals(snapshotLocation)) {
+      return List.of();
+    }
     return plan.changes().stream()
-        .filter(change ->
-            location.equals(snapshotLocation) && change.action() == PlannedChange.Action.UPDATE)
-        .map(PlannedChange::path)
-        .flatMap(item -> hintFor(item, commandRenderer).stream())
+        .filter(change -> change.action() == PlannedChange.Action.UPDATE)
+        .flatMap(change -> hintFor(change.path(), commandRenderer).stream())
         .toList();
   }
 

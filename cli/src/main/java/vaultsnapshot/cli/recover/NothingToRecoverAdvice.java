@@ -27,7 +27,7 @@ final class NothingToRecoverAdvice {
 
   /**
    * Suggests the newest readable version before a secret's current one. Vault audits each read, so
-   * its value is only read to check for chosen fields.
+   * values are only read if the user has chosen fields, to check that the version has them.
    */
   static void suggestPreviousVersion(
       SnapshotRecovery recovery, SingleSecret secret, RecoveryRequest request)
@@ -40,7 +40,7 @@ final class NothingToRecoverAdvice {
       }
       LiveSecretReader liveReader = secret.findInCluster().orElseThrow();
       List<KvVersion> versions = liveReader.listVersions();
-      // After a deletion, the deleted version is the wanted one, and the previous one is retired.
+      // If the current version is deleted, the user wants that one, and not an outdated value.
       if (versions.stream().noneMatch(version -> version.isCurrent() && version.isReadable())) {
         return;
       }
@@ -82,7 +82,9 @@ final class NothingToRecoverAdvice {
     return Optional.empty();
   }
 
-  /** Corrects {@code --field host,user}, which isn't split because a name can contain a comma. */
+  /**
+   * Warns about {@code --field host,user}, which isn't split because a name can contain a comma.
+   */
   static void suggestSeparateFields(
       SnapshotRecovery recovery, SingleSecret secret, RecoveryRequest request, RunResult result)
       throws IOException, InterruptedException {

@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveMounts;
 import vaultsnapshot.recovery.write.api.LiveSecretReader;
 
-/** Offers to recover the items that the user's URLs, API endpoints and policy globs mean. */
+/** Offers to replace a URL, API path or policy glob, such as secret/data/db, by the item's path. */
 record PathCorrectionOffer(
     CliClusterConnection access, Interaction interaction, RecoveryRequest request) {
   /**
@@ -39,9 +39,10 @@ record PathCorrectionOffer(
   }
 
   /**
-   * Does the same for one KV v2 secret, with the running cluster's mounts.
+   * Like {@link #ask}, for one KV v2 secret and the running cluster's mounts.
    *
-   * @param secretAtTypedPath the place that the typed path names, if that is in a KV v2 engine
+   * @param secretAtTypedPath a reader for the typed path if it is in a KV v2 engine, even if no
+   *     secret exists there
    */
   RecoveryRequest askWithoutSnapshot(Optional<LiveSecretReader> secretAtTypedPath)
       throws IOException, InterruptedException {
@@ -49,13 +50,14 @@ record PathCorrectionOffer(
       return request;
     }
     String namespace = access.context().namespace();
-    Map<String, String> typesByMount = new HashMap<>();
-    (secretAtTypedPath.isPresent()
+    List<LiveMount> mounts =
+        secretAtTypedPath.isPresent()
             ? List.of(secretAtTypedPath.get().engine())
-            : new LiveMounts(request.api()).list(namespace))
-        .stream()
-            .filter(LiveMount::isVersioned)
-            .forEach(engine -> typesByMount.put(engine.fullPath(), engine.typeAndVersion()));
+            : new LiveMounts(request.api()).list(namespace);
+    Map<String, String> typesByMount = new HashMap<>();
+    mounts.stream()
+        .filter(LiveMount::isVersioned)
+        .forEach(engine -> typesByMount.put(engine.fullPath(), engine.typeAndVersion()));
     List<PathCorrection> corrections =
         PathCorrections.correctKvPath(typesByMount, namespace, typedPaths().getFirst())
             .filter(correction -> !correction.correctedPath().isPrefix())
@@ -63,13 +65,14 @@ record PathCorrectionOffer(
             .toList();
     // A secret with exactly the typed name wins.
     if (corrections.isEmpty()
-        || (secretAtTypedPath.isPresent()
-            && !Task.runOrEmptyOnPermanentFailure(secretAtTypedPath.get()::listVersions)
-                .orElse(List.of())
-                .isEmpty())) {
+        || (secretAtTypedPath.isPresent() && exists(secretAtTypedPath.get()))) {
       return request;
     }
     return offer(corrections);
+  }
+
+  private static boolean exists(LiveSecretReader secret) throws IOException, InterruptedException {
+    return !Task.runOrEmptyOnPermanentFailure(secret::listVersions).orElse(List.of()).isEmpty();
   }
 
   private List<String> typedPaths() {
@@ -129,7 +132,7 @@ record PathCorrectionOffer(
   }
 
   private boolean canOffer(PathCorrection correction) {
-    // An exclusion in the same form as the typed path would no longer match anything.
+    // Exclusions aren't corrected, so one that is also a URL or API path would match nothing.
     if (!interaction.allows(Interaction.Question.CORRECT_PATH)
         || !request.selection().exclusions().isEmpty()) {
       return false;
@@ -139,13 +142,15 @@ record PathCorrectionOffer(
     }
     // The other corrections can change the last segment, from which --to may have derived its
     // target, or select a whole prefix, which nobody would review with --yes or --confirm.
-    return !interaction.hasYesOption()
-        && !interaction.hasConfirmOption()
-        && correction.isReachableFrom(request.api().namespace())
-        && request.commandLineSelection().paths().stream()
-            .noneMatch(RequestedPath::hasOtherTargetPath)
-        && !((request.version().isPresent() || request.secretChoice().isLimitedToFields())
-            && correction.correctedPath().isPrefix());
+    boolean isUnreviewed = interaction.hasYesOption() || interaction.hasConfirmOption();
+    boolean hasTarget =
+        request.commandLineSelection().paths().stream().anyMatch(RequestedPath::hasOtherTargetPath);
+    boolean needsOneSecret =
+        request.version().isPresent() || request.secretChoice().isLimitedToFields();
+    if (isUnreviewed || hasTarget || (needsOneSecret && correction.correctedPath().isPrefix())) {
+      return false;
+    }
+    return correction.isReachableFrom(request.api().namespace());
   }
 
   private Selection applyCorrections(Selection selection, Map<String, String> correctedPaths) {

@@ -33,14 +33,19 @@ record PlanInReview(
   /** The user has chosen {@code [o]lder} instead. */
   record Skipped(Answer.OlderSearch answer) implements Stage {}
 
-  /** The plan is empty, and a question summarizes it. It is shown unless a search finds another. */
+  /** The plan is empty and hasn't been shown. It will be, unless a search finds another. */
   record Postponed(Outcome outcome, ApprovalPrompt prompt) implements Stage {}
 
   record Ended(Outcome outcome) implements Stage {}
 
   static PlanInReview of(SnapshotPlan plan) {
     return new PlanInReview(
-        plan, Optional.empty(), List.of(), LaterEditHints.NONE, false, new Unseen());
+        plan,
+        Optional.empty(),
+        List.of(),
+        LaterEditHints.NONE,
+        /* hasNoOlderPlan= */ false,
+        new Unseen());
   }
 
   Outcome outcome() {

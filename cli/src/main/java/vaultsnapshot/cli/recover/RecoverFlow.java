@@ -83,21 +83,17 @@ record RecoverFlow(
         new WalkMessages(recovery, history, typedRequest, openSnapshot.snapshot().namespacePaths());
     Optional<SameClusterGuard> guard = startGuardIfNeeded(openSnapshot);
     try {
+      // Unlike the typed request, this one has the fields and corrections that the user has chosen.
       RecoveryRequest request =
           new PathCorrectionOffer(recovery.access(), interaction(), needsKeys.request())
               .ask(openSnapshot.snapshot());
       new StrayArgumentCheck(leftoverWords, request, recovery)
           .requireDoubtfulPathsExist(
               openSnapshot, () -> history.listBefore(openSnapshot.file().location()));
+      SnapshotWithFile.Unsealer unsealer = olderSnapshotUnsealer(guard);
+      SnapshotPlan firstPlan = plan(request, openSnapshot);
       try (SnapshotWalk walk =
-          new SnapshotWalk(
-              recovery,
-              history,
-              olderSnapshotUnsealer(guard),
-              messages,
-              exclusions,
-              request,
-              plan(request, openSnapshot))) {
+          new SnapshotWalk(recovery, history, unsealer, messages, exclusions, request, firstPlan)) {
         return walk.run(needsKeys.olderAnswer());
       }
     } finally {

@@ -65,41 +65,42 @@ record RetainedVersionOffer(
         || request.commandLineSelection().paths().isEmpty()) {
       return needsKeys;
     }
-    Optional<RetainedVersion> retainedVersion = findRetainedVersion();
-    Optional<WritePlan> writePlan =
-        retainedVersion.isEmpty()
-            ? Optional.empty()
-            : Task.runOrEmptyOnPermanentFailure(() -> planIfExact(retainedVersion.get()))
-                .orElse(Optional.empty());
-    if (writePlan.isEmpty()) {
+    Optional<RetainedVersion> retained = findRetainedVersion();
+    if (retained.isEmpty()) {
       return needsKeys;
     }
+    Optional<WritePlan> writePlan =
+        Task.runOrEmptyOnPermanentFailure(() -> planIfExact(retained.get()))
+            .orElse(Optional.empty());
+    return writePlan.isEmpty() ? needsKeys : review(retained.get(), writePlan.get(), olderChoice);
+  }
+
+  private Outcome review(
+      RetainedVersion retained, WritePlan writePlan, Optional<Choice> olderChoice)
+      throws IOException, InterruptedException {
     PlanExecution execution = recovery.execution();
-    SingleSecret secret = SingleSecret.of(retainedVersion.orElseThrow().secretReader());
+    SingleSecret secret = SingleSecret.of(retained.secretReader());
+    boolean hasFields = request.secretChoice().isLimitedToFields();
     Plan plan =
         writePlan
-            .get()
             .plan()
-            .withNotices(
-                request.secretChoice().isLimitedToFields()
-                    ? List.of(retainedVersion.orElseThrow().chosenByDateNotice())
-                    : List.of());
+            .withNotices(hasFields ? List.of(retained.chosenByDateNotice()) : List.of());
+    Optional<SingleSecret> menuSecret = Optional.of(secret).filter(_ -> request.isForOneItem());
     SecretMenu.Offer offer =
-        new SecretMenu(
-                execution,
-                Optional.of(secret).filter(_ -> request.isForOneItem()),
-                request.withLiveVersion(retainedVersion.orElseThrow().version()))
+        new SecretMenu(execution, menuSecret, request.withLiveVersion(retained.version()))
             .offerFor(plan)
             .withChoice(olderChoice);
     PlanReport report = execution.withBackupAndHints(report(plan)).withAddedHints(offer.hints());
+
     return switch (ask(report, new Menu(recovery.context(), offer.choices()))) {
       case Answer.ChosenFields fields -> withRequest(fields.applyTo(request)).offer(olderChoice);
       case Answer.Version version ->
           new Ended(
               new VersionRecovery(recovery, secret, Optional.empty()).recover(version.request()));
       case Answer.OlderSearch olderAnswer -> new NeedsKeys(request, Optional.of(olderAnswer));
-      case Answer.Simple.YES -> new Ended(execution.applyWithoutSnapshot(writePlan.get(), report));
-      case Answer.Simple.NO -> needsKeys;
+      case Answer.Simple.YES -> new Ended(execution.applyWithoutSnapshot(writePlan, report));
+      // "No" only declines this version, and goes on to the snapshot. Quitting ends the run.
+      case Answer.Simple.NO -> new NeedsKeys(request, Optional.empty());
       case Answer.Simple _ ->
           new Ended(execution.finish(report, RunResult.of(RunResult.Status.CANCELLED)));
     };
@@ -194,8 +195,8 @@ record RetainedVersionOffer(
         List.of(new PlanReport.Snapshot(file.location(), file.sha256(), takenAt)),
         TimeWindow.UNLIMITED,
         plan,
-        Optional.empty(),
-        List.of(),
+        /* downtime= */ Optional.empty(),
+        /* excludedPaths= */ List.of(),
         suggestions());
   }
 }

@@ -13,9 +13,9 @@ import vaultsnapshot.recovery.plan.RunResult;
 import vaultsnapshot.recovery.plan.Skip;
 
 /**
- * Ends an incomplete run with the command that retries it, if a search has found its snapshot. Many
- * errors say to run the command again, but as typed, it would start at a newer snapshot, which can
- * have the damage.
+ * Ends an incomplete run with the command that retries it, if its snapshot came from a search of
+ * older ones. Many errors say to run the command again, but as typed, it would start at a newer
+ * snapshot, which can have the bad data.
  */
 final class RetryAdvice {
   private RetryAdvice() {}
@@ -23,15 +23,11 @@ final class RetryAdvice {
   /** Reviews and applies a plan from a search, and advises a retry if that fails or is stopped. */
   static ReviewOutcome reviewAndApply(PlanExecution execution, ApprovalPrompt prompt)
       throws IOException, InterruptedException {
-    boolean needsAdvice = true;
+    boolean needsAdvice = true; // An exception needs the advice too.
     try {
       ReviewOutcome review = execution.reviewAndApply(prompt);
       needsAdvice =
-          review instanceof ReviewOutcome.Ended(RunResult result)
-              && Stream.concat(
-                      prompt.reviewableRun().plan().skipped().stream(), result.remaining().stream())
-                  .anyMatch(
-                      skip -> mayNeedRetry(skip) && !hasSuggestedCommand(skip, prompt.report()));
+          review instanceof ReviewOutcome.Ended(RunResult result) && needsRetry(prompt, result);
       return review;
     } finally {
       if (needsAdvice) {
@@ -41,6 +37,12 @@ final class RetryAdvice {
     }
   }
 
+  private static boolean needsRetry(ApprovalPrompt prompt, RunResult result) {
+    return Stream.concat(
+            prompt.reviewableRun().plan().skipped().stream(), result.remaining().stream())
+        .anyMatch(skip -> mayNeedRetry(skip) && !hasSuggestedCommand(skip, prompt.report()));
+  }
+
   private static boolean mayNeedRetry(Skip skip) {
     return switch (skip.category()) {
       case BLOCKER, CONFLICT, FAILED -> true;
@@ -48,6 +50,7 @@ final class RetryAdvice {
     };
   }
 
+  /** Returns whether the item's own message already has a command that names this snapshot. */
   private static boolean hasSuggestedCommand(Skip skip, PlanReport report) {
     Suggestions suggestions = report.suggestions();
     return (skip.mountNeedsManualStep()

@@ -25,12 +25,12 @@ record ReviewableLiveVersion(SnapshotRecovery recovery, PlannedLiveVersion plann
     return new PlanReport(
         PlanReport.Operation.RECOVER,
         recovery.target(),
-        Optional.empty(),
-        List.of(),
+        /* clusterName= */ Optional.empty(),
+        /* snapshots= */ List.of(),
         TimeWindow.UNLIMITED,
         plan(),
         downtime,
-        List.of(),
+        /* excludedPaths= */ List.of(),
         recovery.suggestionsFor(SuggestedRecover.ofLiveVersion(plannedRun.request())));
   }
 
@@ -41,7 +41,7 @@ record ReviewableLiveVersion(SnapshotRecovery recovery, PlannedLiveVersion plann
 
   @Override
   public Confirmations approval(PauseOptions options) {
-    return new Confirmations(true, Optional.empty());
+    return new Confirmations(/* needsYes= */ true, /* clusterToConfirm= */ Optional.empty());
   }
 
   @Override

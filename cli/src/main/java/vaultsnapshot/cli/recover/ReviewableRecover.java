@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.approval.CliClusterConnection;
 import vaultsnapshot.cli.approval.PauseOptions;
 import vaultsnapshot.cli.approval.ReviewableRun;
@@ -17,6 +19,8 @@ import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.core.text.RecordJson;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.plan.DroppedPaths;
+import vaultsnapshot.recovery.plan.Note;
+import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.TimeWindow;
 import vaultsnapshot.recovery.recover.PlannedRecover;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
@@ -47,36 +51,28 @@ record ReviewableRecover(Inputs inputs, PlannedRecover plannedRun) implements Re
 
   @Override
   public PlanReport report(Optional<PlanReport.Downtime> downtime) {
-    TemporarySnapshot file = inputs.file();
+    String location = inputs.file().location();
+    PlanReport.Snapshot snapshot =
+        new PlanReport.Snapshot(location, inputs.file().sha256(), inputs.takenAt());
+    Plan plan = inputs.warnings().addTo(plan());
+    List<Note> notices = inputs.skippedPlans().noticesFor(plan(), location, inputs.takenAt());
+    Set<String> exclusions = plannedRun.request().selection().exclusions();
+
+    CommandRenderer commands = inputs.access().commandRenderer();
+    RecoverArguments arguments = RecoverArguments.of(plannedRun.recoveryPlan().request());
+    SuggestedRecover command = SuggestedRecover.of(arguments, location, plannedRun.leftOut().all());
     return new PlanReport(
             PlanReport.Operation.RECOVER,
             inputs.target(),
             inputs.clusterName(),
-            List.of(new PlanReport.Snapshot(file.location(), file.sha256(), inputs.takenAt())),
+            List.of(snapshot),
             TimeWindow.UNLIMITED,
-            inputs
-                .warnings()
-                .addTo(plan())
-                .withNotices(
-                    inputs.skippedPlans().noticesFor(plan(), file.location(), inputs.takenAt())),
+            plan.withNotices(notices),
             downtime,
-            plannedRun.request().selection().exclusions().stream()
-                .map(FullPath::new)
-                .sorted()
-                .toList(),
-            Suggestions.of(
-                inputs.access().commandRenderer(),
-                SuggestedRecover.of(
-                    RecoverArguments.of(plannedRun.recoveryPlan().request()),
-                    file.location(),
-                    plannedRun.leftOut().all()),
-                List.of(),
-                inputs.hasHistory()))
+            exclusions.stream().map(FullPath::new).sorted().toList(),
+            Suggestions.of(commands, command, /* differingPaths= */ List.of(), inputs.hasHistory()))
         .withAddedHints(plan().canApply() ? inputs.hints() : List.of())
-        .withAddedHints(
-            inputs
-                .laterEdits()
-                .hintsFor(plan(), file.location(), inputs.access().commandRenderer()));
+        .withAddedHints(inputs.laterEdits().hintsFor(plan(), location, commands));
   }
 
   @Override
@@ -92,14 +88,13 @@ record ReviewableRecover(Inputs inputs, PlannedRecover plannedRun) implements Re
     if (plannedRun.recoveryPlan().hasRecordItems()) {
       return new Confirmations(needsYes, Optional.of(plannedRun.readTargetCluster()));
     }
-    if (needsYes) {
-      return new Confirmations(true, Optional.empty());
-    }
-    // The plan has only follow-up repairs, such as those left by an interrupted pause. Accept
+    // A plan with only follow-up repairs, such as those left by an interrupted pause, accepts
     // --confirm in place of a "yes", because a script that repeats that run passes only --confirm.
-    return options.confirmedHost().isPresent()
-        ? new Confirmations(false, Optional.of(TargetCluster.read(inputs.access().logIn())))
-        : new Confirmations(true, Optional.empty());
+    if (!needsYes && options.confirmedHost().isPresent()) {
+      TargetCluster cluster = TargetCluster.read(inputs.access().logIn());
+      return new Confirmations(/* needsYes= */ false, Optional.of(cluster));
+    }
+    return new Confirmations(/* needsYes= */ true, /* clusterToConfirm= */ Optional.empty());
   }
 
   @Override

@@ -54,7 +54,9 @@ final class SearchPolicy {
       Set<RequestedPath> pathsSeenUnchanged,
       boolean hasAgreedToAbsentSearch,
       boolean isComplete) {
-    static final State START = new State(List.of(), Set.of(), false, true);
+    static final State START =
+        new State(
+            List.of(), Set.of(), /* hasAgreedToAbsentSearch= */ false, /* isComplete= */ true);
   }
 
   sealed interface Event {}
@@ -197,12 +199,17 @@ final class SearchPolicy {
       return Step.FINISH;
     }
     isComplete &= event.result() != Result.PARTIAL;
+
+    // A path that a newer snapshot had unchanged isn't missing, even if this snapshot lacks it.
     List<RequestedPath> matchingPaths = new ArrayList<>(event.matchingPaths());
     event.absentPaths().stream().filter(pathsSeenUnchanged::contains).forEach(matchingPaths::add);
+    // Under a prefix whose items only differ, an older snapshot may still have missing ones.
     if (mayOfferOlderSnapshots(event.nextOlderNumber()) && event.result() != Result.PARTIAL) {
       matchingPaths.addAll(event.prefixesNeedingOverwrite());
     }
     pathsSeenUnchanged.addAll(matchingPaths);
+
+    // The last search that is pushed runs first, so absent paths have priority.
     if (!matchingPaths.isEmpty()) {
       pendingSearches.push(
           new Search(Reason.PATHS_UNCHANGED, matchingPaths, event.nextOlderNumber()));
@@ -252,11 +259,13 @@ final class SearchPolicy {
   }
 
   private Step afterExhaustedSearch() {
+    // Before planning again, the search stays pending. The next Planned event removes it.
     return pendingSearches.element().reason() == Reason.OLDER_REQUESTED
         ? Step.REPLAN_SKIPPED
         : abandonSearch();
   }
 
+  /** Only searches for unchanged or absent paths wait here. The others start at once. */
   private Step stepForNextSearch() {
     Search search = pendingSearches.peek();
     if (search == null) {

@@ -11,11 +11,7 @@ import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.recovery.plan.Note;
 
-/**
- * What a {@link SnapshotSearch} has learned.
- *
- * @param verdicts one for each snapshot that it tried, newest first. Only the last can be a find
- */
+/** What a {@link SnapshotSearch} has learned about each snapshot that it tried, newest first. */
 record SearchResult(OlderSnapshots candidates, List<SnapshotOutcome> verdicts) {
   sealed interface SnapshotOutcome {}
 
@@ -25,7 +21,7 @@ record SearchResult(OlderSnapshots candidates, List<SnapshotOutcome> verdicts) {
   /**
    * The snapshot was compared, and doesn't meet the goal.
    *
-   * @param kvUpgradeAdvice the text for each mount that is KV v1 in it, and has been upgraded since
+   * @param kvUpgradeAdvice the text of each notice that a mount was upgraded from KV v1 since
    */
   record Rejected(Entry entry, Map<Note, String> kvUpgradeAdvice) implements SnapshotOutcome {}
 
@@ -56,7 +52,7 @@ record SearchResult(OlderSnapshots candidates, List<SnapshotOutcome> verdicts) {
 
   /**
    * Returns the time of the oldest snapshot that is known not to meet the goal. If the first
-   * candidate meets it, that is the snapshot just before the candidates in the history.
+   * candidate meets it, that is the next newer snapshot in the history.
    */
   Instant oldestRejectedTime() throws IOException, InterruptedException {
     List<Rejected> rejected = verdictsOfType(Rejected.class);

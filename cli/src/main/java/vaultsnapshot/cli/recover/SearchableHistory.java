@@ -57,7 +57,7 @@ final class SearchableHistory implements AutoCloseable {
     return maySearch() ? OlderSnapshots.before(context, open(), location) : Optional.empty();
   }
 
-  /** Lists the snapshots before a plan's, unless a search has already exhausted them. */
+  /** Lists the snapshots older than the plan's, unless a search has already exhausted them. */
   Optional<OlderSnapshots> listBefore(PlanInReview planInReview)
       throws IOException, InterruptedException {
     return planInReview.hasNoOlderPlan()
@@ -65,7 +65,7 @@ final class SearchableHistory implements AutoCloseable {
         : listBefore(planInReview.plan().location());
   }
 
-  /** Returns the number of the first snapshot that is left to search after a plan's. */
+  /** Returns the number of the next older snapshot than the plan's, or {@link #NO_SNAPSHOT}. */
   int readNumberBefore(PlanInReview planInReview) throws IOException, InterruptedException {
     return listBefore(planInReview).map(SearchableHistory::numberOf).orElse(NO_SNAPSHOT);
   }
@@ -74,7 +74,7 @@ final class SearchableHistory implements AutoCloseable {
     return snapshots.startPosition() + 1;
   }
 
-  /** Returns the snapshot with a number, and all older ones. */
+  /** Returns this snapshot and all older ones. Numbers start at 1, and positions at 0. */
   OlderSnapshots startingAt(int number) throws IOException, InterruptedException {
     return new OlderSnapshots(context, open(), number - 1);
   }

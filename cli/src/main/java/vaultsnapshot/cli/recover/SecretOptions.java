@@ -34,7 +34,8 @@ final class SecretOptions {
     SecretChoice choice =
         new SecretChoice(
             fields,
-            liveVersion.map(number -> new SecretChoice.LiveVersion(number, Optional.empty())));
+            liveVersion.map(
+                number -> new SecretChoice.LiveVersion(number, /* writtenAt= */ Optional.empty())));
     if (!choice.hasFieldsOrLiveVersion()) {
       return choice;
     }

@@ -31,13 +31,12 @@ final class SkippedPlans {
   private record Source(String location, Instant takenAt) {}
 
   /**
-   * Maps each item that a declined plan would have recreated to the newest declined snapshot that
-   * has it. Contains only the items that the following plan lacked, or had with another value.
+   * The newest skipped snapshot of each item that an older plan lacked, or had another value for.
    */
   private final Map<FullPath, Source> sources = new TreeMap<>();
 
   /**
-   * Records the items that the declined plan would recreate, unless the next plan recreates them
+   * Records the items that the skipped plan would recreate, unless the next plan recreates them
    * with the same value. Both plans' snapshots must still be open.
    */
   void add(SnapshotPlan skippedPlan, SnapshotPlan nextPlan)
@@ -65,7 +64,7 @@ final class SkippedPlans {
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  /** Returns the items that the next plan is known to recreate with the declined plan's value. */
+  /** Returns the items that the next plan is known to recreate with the skipped plan's value. */
   private static Set<FullPath> itemsRecreatedAlike(SnapshotPlan skippedPlan, SnapshotPlan nextPlan)
       throws IOException, InterruptedException {
     List<RequestedPath> selectedPaths = nextPlan.plannedRun().recoveryPlan().selectedPaths();
@@ -76,6 +75,7 @@ final class SkippedPlans {
     // in the plan can't be compared with paths in the snapshots.
     sameItems.removeIf(item -> Collections.disjoint(targets, item.selfAndParents()));
     try {
+      // Remove what differs between the snapshots. Only a single path can have a --to target.
       RequestedPath firstPath = selectedPaths.getFirst();
       for (Change change :
           SnapshotEdits.between(nextPlan.plannedRun(), skippedPlan.plannedRun()).changes()) {
@@ -87,16 +87,17 @@ final class SkippedPlans {
       }
       return sameItems;
     } catch (DamagedArchiveException comparisonFailure) {
-      return Set.of();
+      return Set.of(); // If in doubt, warn about every item.
     }
   }
 
+  /** Called once a plan has ended, because later plans are for other paths. */
   void clear() {
     sources.clear();
   }
 
   /**
-   * Returns warnings about the items that a declined plan would have recreated, and that {@code
+   * Returns warnings about the items that a skipped plan would have recreated, and that {@code
    * plan} omits or recreates with older values.
    */
   List<Note> noticesFor(Plan plan, String location, Instant takenAt) {
@@ -104,8 +105,8 @@ final class SkippedPlans {
     Map<Note, List<FullPath>> pathsByNotice = new LinkedHashMap<>();
     sources.forEach((item, source) -> {
       boolean isRecreated = recreatedPaths.contains(item);
-      boolean isSuperseded = isRecreated && source.takenAt().isBefore(takenAt);
-      if (!isSuperseded && !source.location().equals(location)) {
+      boolean hasNewerValue = isRecreated && source.takenAt().isBefore(takenAt);
+      if (!hasNewerValue && !source.location().equals(location)) {
         PlanNotice code = isRecreated ? PlanNotice.OUTDATED_ITEMS : PlanNotice.ITEMS_LEFT_BEHIND;
         pathsByNotice
             .computeIfAbsent(code.note(source.location()), _ -> new ArrayList<>())

@@ -25,9 +25,9 @@ import vaultsnapshot.recovery.write.api.LiveMount;
 import vaultsnapshot.recovery.write.api.LiveSecretReader;
 
 /**
- * Refuses a recover command with a leftover word, before its first plan. A mount or a secret can
- * have any name, so a word that {@link StrayArguments} doubts is only refused if no such path
- * exists.
+ * Refuses a PATH argument that was meant as something else, such as the {@code 14:00} in {@code
+ * --snapshot 2026-11-22 14:00}. A mount or a secret can have any name, so a word that {@link
+ * StrayArguments} suspects is only refused if no such path exists.
  *
  * <p>Each {@code index} is that of a PATH in the typed line.
  */
@@ -60,10 +60,11 @@ record StrayArgumentCheck(
     for (int index : typedLine().positionalIndexes()) {
       Optional<String> joinedPath = findSplitPath(chosenSnapshot, mounts, index);
       boolean isDoubtful = joinedPath.isPresent() || leftoverWords.isDoubtful(index);
-      if (!isDoubtful
-          || !isStillRequested(index)
-          || mayHavePath(mounts, index)
-          || probeClusterForPath(index)) {
+      if (!isDoubtful || !isStillRequested(index)) {
+        continue;
+      }
+      // Look in the cheapest place first.
+      if (mayHavePath(mounts, index) || probeClusterForPath(index)) {
         continue;
       }
       Optional<OlderSnapshots> candidates = olderSnapshots.list();
@@ -76,7 +77,7 @@ record StrayArgumentCheck(
     }
   }
 
-  /** A URL or a glob is no longer requested once the user has accepted its correction. */
+  /** A path that the user has had corrected, such as a URL, is no longer in the request. */
   private boolean isStillRequested(int index) {
     return request.commandLineSelection().paths().stream()
         .anyMatch(path -> path.path().equals(fullPathAt(index)));
@@ -106,7 +107,7 @@ record StrayArgumentCheck(
     return Optional.empty();
   }
 
-  /** Returns false only if a snapshot certainly has nothing at a word's path. */
+  /** Returns false if a snapshot has no mount for a word's path, or no readable KV secret there. */
   private boolean mayHavePath(SnapshotMounts mounts, int index) throws IOException {
     String path = fullPathAt(index);
     String namespace = mounts.namespacePathOf(path + "/");

@@ -19,10 +19,10 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
 
 /**
- * Judges by their spelling and place which PATH arguments of {@code recover} were meant as
- * something else, and words the refusal. The parser makes a PATH of every word that it doesn't
- * understand, and the rest of such a line would write what nobody asked for. {@link
- * StrayArgumentCheck} looks up the doubtful words.
+ * Judges by spelling and position which PATH arguments of {@code recover} were meant as something
+ * else, and builds the error. The parser makes a PATH of every word that it doesn't understand, so
+ * such a command could write what nobody asked for. {@link StrayArgumentCheck} looks up the suspect
+ * words.
  *
  * <p>Each {@code index} is that of a PATH in the line.
  */
@@ -62,7 +62,7 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
 
   private boolean isCoveredByOtherPath(int index, List<RequestedPath> pathsFromFile) {
     RequestedPath path = pathAt(index);
-    // A line that only moves a mount back selects none of its items.
+    // An entry of the --paths file that only moves a mount back selects none of its items.
     return pathsFromFile.stream().anyMatch(other -> !other.onlyPlace() && other.contains(path))
         || line.positionalIndexes().stream()
             .anyMatch(other -> other != index && pathAt(other).contains(path));
@@ -148,7 +148,7 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
             context);
   }
 
-  /** Returns the refusal of a word that is no path, with the best guess at what it is. */
+  /** Returns the refusal of a word that is no path. The most specific guess at it comes first. */
   InvalidInputException leftoverWordError(int index) {
     String word = line.word(index);
     String messageStart = line.quotedWord(index) + " is read as a PATH";

@@ -37,14 +37,12 @@ final class UnrelatedExclusions {
     return new UnrelatedExclusions(MovedExclusions.exclusionsOutsideSelection(request));
   }
 
-  /**
-   * Fails if a plan has requested items, but neither it nor an earlier one explains an exclusion.
-   */
+  /** Forgets the exclusions that this plan has found in a moved mount, and fails if any is left. */
   void requireExplainedBy(PlannedRecover plan) throws InvalidInputException {
     // Planning replaces an exclusion in a moved mount with its path in the snapshot.
     unexplainedPaths.retainAll(plan.request().selection().exclusions());
     RecoveryPlan details = plan.recoveryPlan();
-    // The move may be older than a snapshot that lacks the paths, so a search can still explain it.
+    // If this snapshot lacks all paths, the mount may have moved before it. An older one can tell.
     boolean lacksAllPaths = details.absentPaths().containsAll(details.selectedPaths());
     if (!unexplainedPaths.isEmpty() && !lacksAllPaths) {
       throw RecoverArguments.exclusionOutsidePathsError();

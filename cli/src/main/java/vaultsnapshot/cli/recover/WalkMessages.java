@@ -34,7 +34,7 @@ final class WalkMessages {
   private final SearchTexts texts;
   private final Set<String> namespaces;
 
-  /** Explains what the first plan that ended has lacked. Paths only count as absent after that. */
+  /** Set by {@link #recordPlanEnd}, which precedes every question or remark about absent paths. */
   private Optional<AbsentPathExplainer> absentPaths = Optional.empty();
 
   /** Whether a search has blamed an upgrade to KV v2, which makes other guesses misleading. */
@@ -57,7 +57,7 @@ final class WalkMessages {
     this.namespaces = namespaces;
   }
 
-  /** Records a plan's end, so that later messages can explain the paths that it lacked. */
+  /** Keeps the first report, from which later messages explain why paths are absent. */
   void recordPlanEnd(PlanReport report) {
     if (absentPaths.isEmpty()) {
       absentPaths =
@@ -164,6 +164,7 @@ final class WalkMessages {
     return List.of(Hint.forWholePlan("Reverts a change made %s.%s".formatted(period, advice)));
   }
 
+  /** Prints a remark. For an empty plan, this also finishes the run with its result. */
   void print(Remark remark, PlanInReview planInReview, RecoveryRequest request)
       throws IOException, InterruptedException {
     switch (remark.kind()) {

@@ -33,14 +33,15 @@ final class ClientTexts {
     }
     Consequences consequences = knownConsequences.get();
     List<Lease> endedLeases = consequences.endedLeases();
-    if (consequences.isComparedWithTarget()
-        && endedLeases.isEmpty()
-        && consequences.revertedCredentials().overdueRoles().isEmpty()
-        && consequences.revertedCredentials().revertedPasswords().isEmpty()
-        && consequences.secretIdChanges().rolesNeedingNewIds().isEmpty()) {
+    boolean areClientsUnaffected =
+        endedLeases.isEmpty()
+            && consequences.revertedCredentials().overdueRoles().isEmpty()
+            && consequences.revertedCredentials().revertedPasswords().isEmpty()
+            && consequences.secretIdChanges().rolesNeedingNewIds().isEmpty();
+    if (consequences.isComparedWithTarget() && areClientsUnaffected) {
       return List.of();
     }
-    ConsequenceTexts texts = new ConsequenceTexts(consequences, false, listLimit);
+    ConsequenceTexts texts = new ConsequenceTexts(consequences, /* listAll= */ false, listLimit);
     List<String> manualTokenPaths =
         endedLeases.stream()
             .filter(lease -> lease.id().startsWith("auth/token/"))

@@ -66,11 +66,11 @@ record ConsequenceTexts(Consequences consequences, boolean listAll, ListLimit li
             "Orphaned",
             formatLeases(
                 "These leases aren't in the snapshot, so Vault will never delete their database and cloud users. Revoke the leases with 'lease revoke -sync' before you restore:",
-                orphanedLeases(false)),
+                orphanedLeases(/* wantsTokens= */ false)),
             formatLeases(
                 "These tokens aren't in the snapshot and will stop working"
                     + (keepsRootTokens ? ", except for root tokens, which stay valid:" : ":"),
-                orphanedLeases(true)))
+                orphanedLeases(/* wantsTokens= */ true)))
         + row("", listAllHint());
   }
 

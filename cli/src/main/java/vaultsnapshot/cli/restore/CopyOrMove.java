@@ -31,7 +31,7 @@ record CopyOrMove(CommandContext context, SelectedSnapshot snapshot, ClusterComp
     return sourceState;
   }
 
-  /** Refuses a script that hasn't chosen. */
+  /** Call this only if neither option was given. It refuses a script, which can't be asked. */
   void requireInteractive() throws IOException {
     if (!context.isInteractive()) {
       throw HostConfirmation.refusalError(

@@ -48,7 +48,7 @@ record LostItemTexts(ItemChanges items, List<Consequences.AccessRow> accessChang
     return (paths + "\n" + namespaceWarning).strip();
   }
 
-  /** The largest mounts come first. Access changes come last, because they have their own row. */
+  /** The largest mounts come first. In a tie, access changes come last: they have their own row. */
   private List<String> paths() {
     Set<String> accessPaths =
         accessChanges.stream().map(row -> row.path().text()).collect(Collectors.toSet());

@@ -93,12 +93,35 @@ final class NextSteps {
       boolean needsSpareKey,
       CommandRenderer commands,
       ListLimit listLimit) {
-    ClusterComparison comparison = plan.comparison();
+    String outcome = describeResult(plan, result, commands, listLimit);
+    List<String> steps = new ArrayList<>(clusterSteps(plan, result, commands));
+    if (result.isSealed()) {
+      VersionTexts.noActiveNodeAdvice(plan).ifPresent(steps::add);
+      steps.add(END_PAUSE_STEP + commands.line("end-pause"));
+    }
+    steps.addAll(SettingsTexts.steps(plan, commands));
+    steps.addAll(repairSteps);
+    boolean isTestCopy = plan.sourceState() == SourceClusterState.STILL_RUNNING;
+    if (!isTestCopy) {
+      steps.addAll(clientSteps(plan, commands, listLimit));
+    }
+    if (needsSpareKey) {
+      steps.add(NEW_SPARE_KEY_STEP + CommandRenderer.withoutInheritedSettings().line("spare-key"));
+    }
+    return outcome + formatSteps(steps);
+  }
+
+  /** With --new-cluster, a snapshot that isn't rewritten brings its own seal and keys. */
+  private static boolean takesSnapshotSeal(RestorePlan plan) {
+    return plan.comparison().hasNewClusterOption() && !plan.isRewritten();
+  }
+
+  private static String describeResult(
+      RestorePlan plan, RestoreResult result, CommandRenderer commands, ListLimit listLimit) {
     String rewriteRows =
         RestoreWarningTexts.formatRewriteReport(plan.payload().report(), listLimit);
-    boolean isPlainIntoNewCluster = comparison.hasNewClusterOption() && !plan.isRewritten();
-    String outcome =
-        isPlainIntoNewCluster && result.isSealed()
+    String text =
+        takesSnapshotSeal(plan) && result.isSealed()
             ? "The node accepted the snapshot and sealed itself. This is expected with --new-cluster.\n"
                 + rewriteRows
             : headline(result, rewriteRows)
@@ -106,55 +129,48 @@ final class NextSteps {
                 + RestoreTexts.mountRows(result.mountCheck(), listLimit)
                 + RestoreTexts.policyRows(result.policyCheck(), listLimit)
                 + pauseMessage(plan, result, commands);
-    outcome += RestoreTexts.lastingWarningsRow(plan);
-    RevocationTexts revocations = new RevocationTexts(plan.target(), commands);
+    text += RestoreTexts.lastingWarningsRow(plan);
+
+    // Repairing a mount can require a restart too.
+    boolean mayNeedRestart =
+        takesSnapshotSeal(plan)
+            || !result.nodesToRestart().isEmpty()
+            || !result.mountCheck().errorsByMount().isEmpty();
+    return mayNeedRestart ? text : text + "No node needs a restart.\n";
+  }
+
+  private static List<String> clusterSteps(
+      RestorePlan plan, RestoreResult result, CommandRenderer commands) {
+    if (takesSnapshotSeal(plan)) {
+      return newClusterSteps(plan.comparison(), plan.nodes().getLast(), commands);
+    }
     List<String> steps = new ArrayList<>();
-    if (isPlainIntoNewCluster) {
-      steps.addAll(newClusterSteps(comparison, plan.nodes().getLast(), commands));
-    } else {
-      if (!result.nodesToRestart().isEmpty()) {
-        steps.add(RestoreTexts.unavailableNodesWarning(plan));
-        steps.add(restartStep(comparison, result.nodesToRestart()));
-      } else if (result.mountCheck().errorsByMount().isEmpty()) {
-        // Say this only if all mounts respond, because repairing a mount can require a restart.
-        outcome += "No node needs a restart.\n";
-      }
-      steps.add(clusterCheckStep(plan));
-      plan.impact()
-          .operatorLogin()
-          .ifPresent(operatorLogin -> steps.add(revocations.keptRootTokensStep(operatorLogin)));
-      steps.add(RestoreTexts.selfSealedNamespacesWarning(plan));
+    if (!result.nodesToRestart().isEmpty()) {
+      steps.add(RestoreTexts.unavailableNodesWarning(plan));
+      steps.add(restartStep(plan.comparison(), result.nodesToRestart()));
     }
-    if (result.isSealed()) {
-      VersionTexts.noActiveNodeAdvice(plan).ifPresent(steps::add);
-      steps.add(END_PAUSE_STEP + commands.line("end-pause"));
-    }
-    steps.addAll(SettingsTexts.steps(plan, commands));
-    steps.addAll(repairSteps);
-    if (plan.sourceState() != SourceClusterState.STILL_RUNNING) {
-      steps.addAll(
-          revocations.revivedTokenSteps(
-              plan.impact()
-                  .consequences()
-                  .filter(Consequences::isComparedWithTarget)
-                  .map(Consequences::leaseChanges),
-              listLimit));
-      plan.impact()
-          .consequences()
-          .flatMap(consequences ->
-              AccessTexts.destroySecretIdsAdvice(
-                  consequences.accessChanges().stream()
-                      .map(Consequences.AccessRow::change)
-                      .toList(),
-                  ""))
-          .ifPresent(steps::add);
-      String lockoutStep = ClientTexts.lockoutStep(plan.target().cliProgram(), commands);
-      steps.addAll(ClientTexts.steps(plan.impact().consequences(), lockoutStep, listLimit));
-    }
-    if (needsSpareKey) {
-      steps.add(NEW_SPARE_KEY_STEP + CommandRenderer.withoutInheritedSettings().line("spare-key"));
-    }
-    return outcome + formatSteps(steps);
+    steps.add(clusterCheckStep(plan));
+    RevocationTexts revocations = new RevocationTexts(plan.target(), commands);
+    plan.impact().operatorLogin().map(revocations::keptRootTokensStep).ifPresent(steps::add);
+    steps.add(RestoreTexts.selfSealedNamespacesWarning(plan));
+    return steps;
+  }
+
+  private static List<String> clientSteps(
+      RestorePlan plan, CommandRenderer commands, ListLimit listLimit) {
+    Optional<Consequences> consequences = plan.impact().consequences();
+    Optional<Consequences> compared = consequences.filter(Consequences::isComparedWithTarget);
+    RevocationTexts revocations = new RevocationTexts(plan.target(), commands);
+    List<String> steps =
+        new ArrayList<>(
+            revocations.revivedTokenSteps(compared.map(Consequences::leaseChanges), listLimit));
+    consequences
+        .map(known -> known.accessChanges().stream().map(Consequences.AccessRow::change).toList())
+        .flatMap(changes -> AccessTexts.destroySecretIdsAdvice(changes, ""))
+        .ifPresent(steps::add);
+    String lockoutStep = ClientTexts.lockoutStep(plan.target().cliProgram(), commands);
+    steps.addAll(ClientTexts.steps(consequences, lockoutStep, listLimit));
+    return steps;
   }
 
   /** Numbers the steps, and skips the empty ones. */
@@ -227,9 +243,8 @@ final class NextSteps {
           + commands.inline("end-pause")
           + "\n";
     }
-    if (result
-        .pauseState()
-        .equals(new PauseState(PauseState.Clients.PAUSE_ENDED, List.of(), List.of()))) {
+    PauseState fullyEnded = new PauseState(PauseState.Clients.PAUSE_ENDED, List.of(), List.of());
+    if (result.pauseState().equals(fullyEnded)) {
       return "This snapshot was taken while 'recover' or 'undo' was blocking clients with rate limit quotas. The CLI has reset those quotas, so no action is needed.\n";
     }
     return "This snapshot was taken while 'recover' or 'undo' was blocking clients with rate limit quotas, so the restore brought those quotas back. "
@@ -286,11 +301,10 @@ final class NextSteps {
   }
 
   private static String restartCommand(ClusterComparison comparison, Node node) {
-    return // Unlike a URL, ssh takes an IPv6 address without brackets.
-    "ssh "
-        + Printable.shellWord(node.host().replaceAll("[\\[\\]]", ""))
-        + " sudo systemctl restart "
-        + (comparison.target().isOpenBao() ? "openbao" : "vault");
+    // Unlike a URL, ssh takes an IPv6 address without brackets.
+    String host = Printable.shellWord(node.host().replaceAll("[\\[\\]]", ""));
+    String service = comparison.target().isOpenBao() ? "openbao" : "vault";
+    return "ssh " + host + " sudo systemctl restart " + service;
   }
 
   /** Returns the command that unseals the node, or shows whether it has unsealed itself. */

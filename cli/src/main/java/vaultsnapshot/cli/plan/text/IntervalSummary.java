@@ -25,7 +25,13 @@ public record IntervalSummary(
     List<Change> firstChanges, Map<Kind, Long> countsByKind, List<String> gaps) {
   private static final int MAX_NAMED_PATHS = 3;
   private static final int MAX_LINES = 10;
+  private static final int LINES_KEPT_FOR_ADDED = 3;
   private static final List<Kind> KIND_ORDER = List.of(Kind.DELETED, Kind.CHANGED, Kind.ADDED);
+
+  /** Changes that may break clients come first, which {@link #lines} relies on. */
+  private static final Comparator<Change> ORDER =
+      Comparator.comparingInt((Change change) -> KIND_ORDER.indexOf(change.kind()))
+          .thenComparing(change -> !mayBreakClients(change));
 
   /** Summarizes two snapshots, between which lie {@code unreadableCount} unreadable ones. */
   public static IntervalSummary of(SnapshotDiff diff, int unreadableCount) {
@@ -40,9 +46,7 @@ public record IntervalSummary(
     List<Change> sortedChanges =
         changes.stream()
             .filter(change -> hasOnlyAdded || mayBreakClients(change))
-            .sorted(
-                Comparator.comparingInt((Change change) -> KIND_ORDER.indexOf(change.kind()))
-                    .thenComparing(change -> !mayBreakClients(change)))
+            .sorted(ORDER)
             .toList();
     return new IntervalSummary(
         hasOnlyAdded ? sortedChanges.stream().limit(MAX_LINES).toList() : shorten(sortedChanges),
@@ -50,11 +54,11 @@ public record IntervalSummary(
         gaps);
   }
 
-  /** Keeps room for a few added restrictions, which come last but may be the outage's cause. */
+  /** Keeps room for a few added items that can block clients, which may be the outage's cause. */
   private static List<Change> shorten(List<Change> sortedChanges) {
     List<Change> addedChanges =
         sortedChanges.stream().filter(change -> change.kind() == Kind.ADDED).toList();
-    int room = MAX_LINES - Math.min(addedChanges.size(), MAX_NAMED_PATHS);
+    int room = MAX_LINES - Math.min(addedChanges.size(), LINES_KEPT_FOR_ADDED);
     Stream<Change> others = sortedChanges.stream().filter(change -> change.kind() != Kind.ADDED);
     return Stream.concat(others.limit(room), addedChanges.stream()).limit(MAX_LINES).toList();
   }
@@ -98,6 +102,7 @@ public record IntervalSummary(
     if (namedCount == 0) {
       return List.of(text(layout, indent));
     }
+    // The counts share the line of the last named change, if they fit.
     List<String> parts = parts(namedCount);
     List<String> lines = new ArrayList<>(parts.subList(0, namedCount - 1));
     List<String> lastParts = parts.subList(namedCount - 1, parts.size());

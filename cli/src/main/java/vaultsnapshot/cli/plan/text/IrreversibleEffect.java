@@ -48,7 +48,7 @@ enum IrreversibleEffect {
       case CREATED_ITEMS ->
           change.action() == PlannedChange.Action.CREATE && !change.hasNote(SideEffect.WHOLE_MOUNT);
       case RECOVERED_MOUNTS -> change.hasNote(SideEffect.WHOLE_MOUNT);
-      // A role that replaces another is replaced again, and takes its secret IDs with it.
+      // If the run replaces a role, the revert puts the other one back, without these secret IDs.
       case REVIVED_SECRET_IDS ->
           change.revivesSecretIds()
               && (change.action() != PlannedChange.Action.REPLACE
@@ -75,10 +75,8 @@ enum IrreversibleEffect {
               .toList();
       if (!paths.isEmpty()) {
         // The rows already mark the created items, of which there can be thousands.
-        String pathsSuffix =
-            effect == CREATED_ITEMS
-                ? " (+)"
-                : listsPaths ? " (" + InputProblems.joinFirstTen(paths, ", ") + ")" : "";
+        String details = effect == CREATED_ITEMS ? "+" : InputProblems.joinFirstTen(paths, ", ");
+        String pathsSuffix = effect == CREATED_ITEMS || listsPaths ? " (" + details + ")" : "";
         labelsByOutcome
             .computeIfAbsent(effect.outcome, _ -> new ArrayList<>())
             .add(effect.label + pathsSuffix);

@@ -35,9 +35,12 @@ record Row(
   /** The width of output for scripts, which has no terminal to measure. */
   private static final int PLAIN_WIDTH = 100;
 
-  /** The order of edits in a line that may be cut off. */
+  /** Puts the secret fields that lose their value before the added ones. */
   private static final List<FieldDiff.Edit> LOSSES_FIRST =
       List.of(FieldDiff.Edit.CHANGE, FieldDiff.Edit.REMOVE, FieldDiff.Edit.ADD);
+
+  private static final List<FieldDiff.Edit> ADDITIONS_FIRST =
+      List.of(FieldDiff.Edit.ADD, FieldDiff.Edit.CHANGE, FieldDiff.Edit.REMOVE);
 
   enum Marker {
     CREATE("+", Colour.GREEN),
@@ -68,63 +71,57 @@ record Row(
     return new Row(marker, path, needsPause, fields, writeTimes, () -> newNotes, sourceVersionText);
   }
 
-  /** Returns the path with all details, on one line if they fit there and the row has no source. */
+  /** Returns the path and all details. A KV version gets the first line to itself, if it fits. */
   List<Line> lines(Layout layout) {
-    // A replaced password is easy to miss after several lines of added fields.
+    // Losses then come first, because a replaced password is easy to miss after many added fields.
     boolean addsManyFields = describeSensitive(FieldDiff.Edit.ADD).length() > PLAIN_WIDTH;
-    List<String> details =
-        details(addsManyFields ? LOSSES_FIRST : List.of(FieldDiff.Edit.values()));
-    String start = marker.rowStart(SafeText.quote(path), needsPause);
-    String singleLine = (start + "  " + String.join("; ", details)).stripTrailing();
-    List<Line> lines = new ArrayList<>();
+    List<String> details = details(addsManyFields ? LOSSES_FIRST : ADDITIONS_FIRST);
     int width = layout.isPlain() ? PLAIN_WIDTH : layout.width();
-    if (sourceVersionText.isEmpty() && singleLine.length() <= width && !singleLine.contains("\n")) {
-      lines.add(new Line(singleLine, marker.colour));
-    } else {
-      String startWithSource = start + "  " + sourceVersionText;
-      boolean isSourceOnFirstLine =
-          !sourceVersionText.isEmpty() && startWithSource.length() <= width;
-      lines.add(new Line(isSourceOnFirstLine ? startWithSource : start, marker.colour));
-      details.stream()
-          .skip(isSourceOnFirstLine ? 1 : 0)
-          .forEach(detail -> lines.addAll(Line.wrap(DETAIL_INDENT, detail, Colour.NONE, layout)));
+
+    String firstLine = marker.rowStart(SafeText.quote(path), needsPause);
+    if (sourceVersionText.isEmpty()) {
+      String singleLine = (firstLine + "  " + String.join("; ", details)).stripTrailing();
+      if (singleLine.length() <= width && !singleLine.contains("\n")) {
+        firstLine = singleLine;
+        details.clear();
+      }
+    } else if ((firstLine + "  " + sourceVersionText).length() <= width) {
+      firstLine += "  " + sourceVersionText;
+      details.remove(sourceVersionText);
     }
+
+    List<Line> lines = new ArrayList<>(List.of(new Line(firstLine, marker.colour)));
+    details.forEach(detail -> lines.addAll(Line.wrap(DETAIL_INDENT, detail, Colour.NONE, layout)));
     lines.addAll(policyDiffLines(layout));
     return lines;
   }
 
-  /** Returns the path with as much of its details as fits on one line. */
+  /** Returns the path with as many whole words of its details as fit on one line. */
   Line summaryLine(Layout layout) {
     List<Line> allLines = lines(layout);
     if (allLines.size() == 1) {
       return allLines.getFirst();
     }
     String start = marker.rowStart(SafeText.quote(path), needsPause);
-    String details =
-        " " + String.join("; ", details(LOSSES_FIRST)).lines().findFirst().orElse("") + " ";
-    int end =
-        Math.max(0, details.lastIndexOf(' ', layout.width() - start.length() - "  ...".length()));
-    return new Line(start + " " + details.substring(0, end) + " ...", marker.colour);
+    String details = String.join("; ", details(LOSSES_FIRST)).lines().findFirst().orElse("");
+    String padded = " " + details + " "; // The cut is at a space, so it can be at either end.
+    int room = layout.width() - start.length() - "  ...".length();
+    int cut = Math.max(0, padded.lastIndexOf(' ', room));
+    return new Line(start + " " + padded.substring(0, cut) + " ...", marker.colour);
   }
 
   private List<String> details(List<FieldDiff.Edit> order) {
-    return Stream.of(
-            Stream.of(sourceVersionText).filter(text -> !text.isEmpty()),
-            describeWriteTimes(),
-            describeEdits(order),
-            notesSupplier.get().stream())
-        .flatMap(texts -> texts)
-        .toList();
-  }
-
-  private Stream<String> describeWriteTimes() {
-    return writeTimes.isEmpty()
-        ? Stream.empty()
-        : Stream.of(
-            writeTimes.stream()
-                .map(PlanTimes.WriteTime::text)
-                .distinct()
-                .collect(Collectors.joining(", ", "written ", "")));
+    List<String> details = new ArrayList<>();
+    if (!sourceVersionText.isEmpty()) {
+      details.add(sourceVersionText);
+    }
+    if (!writeTimes.isEmpty()) {
+      List<String> times = writeTimes.stream().map(PlanTimes.WriteTime::text).distinct().toList();
+      details.add("written " + String.join(", ", times));
+    }
+    details.addAll(describeEdits(order).toList());
+    details.addAll(notesSupplier.get());
+    return details;
   }
 
   /** Omits a policy's text, which is shown as a diff instead. */
@@ -138,6 +135,7 @@ record Row(
         .filter(text -> !text.isEmpty());
   }
 
+  /** Names the secret fields with this edit, whose values are never shown. Returns "" for none. */
   private String describeSensitive(FieldDiff.Edit edit) {
     String verb =
         switch (edit) {
@@ -171,7 +169,7 @@ record Row(
           name + " (reordered)";
       case FieldDiff.Elements list ->
           name + ":" + formatElements(" -", list.removed()) + formatElements(" +", list.added());
-
+      // These are left to describeSensitive and policyDiffLines.
       case FieldDiff.Sensitive _, FieldDiff.PolicyDocument _ -> "";
     };
   }

@@ -23,6 +23,7 @@ final class RowGroup {
   private static final int MAX_NAMES = 1_000;
   private static final int MAX_EDIT_LINES = 3;
 
+  /** How much is shown of each row: only its name, one line, or all lines. */
   enum Detail {
     NAMES,
     SUMMARIES,
@@ -75,6 +76,7 @@ final class RowGroup {
     return path.substring(0, path.lastIndexOf('/', path.length() - 2) + 1);
   }
 
+  /** Returns "app/" for secret/app/db/user in a group under secret/, or "" for secret/db. */
   String segmentAfterPrefix(Row row) {
     String rest = parentOf(row.path()).substring(prefix.length());
     return rest.substring(0, rest.indexOf('/') + 1);
@@ -108,14 +110,18 @@ final class RowGroup {
                   ? List.of(rows.getFirst().summaryLine(layout))
                   : nameLines(size(), layout);
           case SUMMARIES -> rows.stream().map(row -> row.summaryLine(layout)).toList();
-          case EVERYTHING ->
-              size() > RowGrouping.MAX_TINY_GROUP_ROWS && hasSameEdits && isPolicy()
-                  ? Stream.concat(
-                          nameLines(size(), layout).stream(),
-                          rows.getFirst().policyDiffLines(layout).stream())
-                      .toList()
-                  : rows.stream().flatMap(row -> row.lines(layout).stream()).toList();
+          case EVERYTHING -> allLines(layout);
         });
+  }
+
+  private List<Line> allLines(Layout layout) {
+    boolean sharesPolicyDiff =
+        size() > RowGrouping.MAX_TINY_GROUP_ROWS && hasSameEdits && isPolicy();
+    if (!sharesPolicyDiff) {
+      return rows.stream().flatMap(row -> row.lines(layout).stream()).toList();
+    }
+    List<Line> diff = rows.getFirst().policyDiffLines(layout);
+    return Stream.concat(nameLines(size(), layout).stream(), diff.stream()).toList();
   }
 
   /**
@@ -140,65 +146,65 @@ final class RowGroup {
       return allLines;
     }
     int count = Math.min(allLines.size(), height);
-    // Drop lines from the end until the rest fits. Also drop a last line that ends with a colon,
-    // because it introduces a command that was cut off.
+    // Drop lines until one is free for "... more lines". A last line that ends with a colon goes
+    // too, because it introduces a command that was cut off.
     while (count > 0
         && (Line.height(allLines.subList(0, count), layout) >= height
             || allLines.get(count - 1).text().endsWith(":"))) {
       count--;
     }
-    Line rest =
-        new Line(
-            Row.DETAIL_INDENT + "... " + Amounts.count(allLines.size() - count, "more line"),
-            Colour.NONE);
-    return count < 2
-        ? List.of(row.summaryLine(layout))
-        : Stream.concat(allLines.stream().limit(count), Stream.of(rest)).toList();
+    if (count < 2) {
+      return List.of(row.summaryLine(layout)); // This says more than the path alone.
+    }
+    String rest = Row.DETAIL_INDENT + "... " + Amounts.count(allLines.size() - count, "more line");
+    return Stream.concat(allLines.stream().limit(count), Stream.of(new Line(rest, Colour.NONE)))
+        .toList();
   }
 
-  private List<Line> nameLines(int count, Layout layout) {
-    Row.Marker marker = rows.getFirst().marker();
-
-    List<Line> lines = new ArrayList<>();
-    StringBuilder line =
-        new StringBuilder(
-            marker.rowStart(
-                prefix.isEmpty() ? "(several mounts)" : SafeText.quote(prefix),
-                rows.stream().anyMatch(Row::needsPause)));
-    line.append("  ").append(Amounts.count(size(), itemNoun));
-    int freeColumns = layout.width() - line.length() - ", each ...:".length();
-    // What the rows change can matter more than their names, such as a policy that they gain.
-    List<Line> editLines =
-        Line.wrap(Row.DETAIL_INDENT, "each " + sharedDescription, Colour.NONE, layout);
-    boolean hasSeparateEditLines =
-        count > 0
-            && !sharedDescription.isEmpty()
-            && sharedDescription.length() > freeColumns
-            && editLines.size() <= MAX_EDIT_LINES;
-    if (!sharedDescription.isEmpty() && freeColumns > 0 && !hasSeparateEditLines) {
-      line.append(", each ")
-          .append(
-              sharedDescription.length() <= freeColumns
-                  ? sharedDescription
-                  : sharedDescription.substring(0, freeColumns) + "...");
+  /** Returns the group's heading, what its rows have in common, and the first item names. */
+  private List<Line> nameLines(int nameCount, Layout layout) {
+    String label = prefix.isEmpty() ? "(several mounts)" : SafeText.quote(prefix);
+    boolean needsPause = rows.stream().anyMatch(Row::needsPause);
+    String heading =
+        rows.getFirst().marker().rowStart(label, needsPause)
+            + "  "
+            + Amounts.count(size(), itemNoun);
+    int room = layout.width() - heading.length() - ", each ...:".length();
+    if (sharedDescription.isEmpty()) {
+      return withNames(heading, nameCount, layout);
     }
-    line.append(count == 0 ? "" : ":");
+    if (sharedDescription.length() <= room) {
+      return withNames(heading + ", each " + sharedDescription, nameCount, layout);
+    }
+
+    // What the rows change can matter more than their names, such as a policy that they gain.
+    List<Line> below =
+        Line.wrap(Row.DETAIL_INDENT, "each " + sharedDescription, Colour.NONE, layout);
+    if (nameCount > 0 && below.size() <= MAX_EDIT_LINES) {
+      return Stream.concat(withNames(heading, nameCount, layout).stream(), below.stream()).toList();
+    }
+    String cutDescription =
+        room > 0 ? ", each " + sharedDescription.substring(0, room) + "..." : "";
+    return withNames(heading + cutDescription, nameCount, layout);
+  }
+
+  private List<Line> withNames(String heading, int count, Layout layout) {
+    Colour colour = rows.getFirst().marker().colour;
+    List<Line> lines = new ArrayList<>();
+    String line = count == 0 ? heading : heading + ":";
     for (int i = 0; i < count; i++) {
       String name = SafeText.quote(rows.get(i).path().substring(prefix.length()));
       if (i < size() - 1) {
         name += i < count - 1 ? "," : ", ...";
       }
       if (line.length() + 1 + name.length() > layout.width()) {
-        lines.add(new Line(line.toString(), marker.colour));
-        line = new StringBuilder(Row.DETAIL_INDENT + name);
+        lines.add(new Line(line, colour));
+        line = Row.DETAIL_INDENT + name;
       } else {
-        line.append(' ').append(name);
+        line += " " + name;
       }
     }
-    lines.add(new Line(line.toString(), marker.colour));
-    if (hasSeparateEditLines) {
-      lines.addAll(editLines);
-    }
+    lines.add(new Line(line, colour));
     return lines;
   }
 }

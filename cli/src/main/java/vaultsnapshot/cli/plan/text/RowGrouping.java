@@ -32,6 +32,7 @@ final class RowGrouping {
   private static final Duration BURST_GAP = Duration.ofMinutes(1);
 
   private static final int MAX_GROUPS_PER_SPLIT = 3;
+  private static final int RARE_VALUES = -1;
 
   private static final Pattern ITEM_KIND_PATTERN =
       Pattern.compile("(?:^|/)(?:auth/.+?/(user|role)s?|sys/policies/(?:acl|password))/.");
@@ -59,6 +60,7 @@ final class RowGrouping {
       grouping.split(
           group -> groupByCommonestKeys(group.rows(), RowGrouping::describeEdits), maxGroups);
     }
+    // Use the remaining groups to split by path, one level at a time, until nothing splits.
     for (int previousCount = 0; previousCount != grouping.groups.size(); ) {
       previousCount = grouping.groups.size();
       grouping.split(group -> groupBy(group.rows(), group::segmentAfterPrefix), maxGroups);
@@ -102,17 +104,14 @@ final class RowGrouping {
         groupBy(rows, classifier).stream()
             .sorted(Comparator.comparingInt(part -> -part.size()))
             .toList();
-    IdentityHashMap<Row, Integer> ranks = new IdentityHashMap<>();
+    IdentityHashMap<Row, Integer> partitions = new IdentityHashMap<>();
     for (int rank = 0; rank < parts.size(); rank++) {
-      for (Row row : parts.get(rank)) {
-        ranks.put(
-            row,
-            parts.get(rank).size() <= MAX_TINY_GROUP_ROWS
-                ? -1
-                : Math.min(rank, MAX_GROUPS_PER_SPLIT));
-      }
+      List<Row> part = parts.get(rank);
+      int partition =
+          part.size() <= MAX_TINY_GROUP_ROWS ? RARE_VALUES : Math.min(rank, MAX_GROUPS_PER_SPLIT);
+      part.forEach(row -> partitions.put(row, partition));
     }
-    return groupBy(rows, row -> ranks.getOrDefault(row, -1));
+    return groupBy(rows, row -> partitions.getOrDefault(row, RARE_VALUES));
   }
 
   /** Maps a row to the start times of the bursts in which its item was written. */

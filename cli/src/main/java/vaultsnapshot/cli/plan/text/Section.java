@@ -31,7 +31,7 @@ record Section(
   private static final int MAX_CONDENSED_ROWS = 10;
 
   Section(String title, boolean isRisky, List<Row> rows, List<String> sharedMessages) {
-    this(title, isRisky, rows, sharedMessages, List.of(), false);
+    this(title, isRisky, rows, sharedMessages, List.of(), /* isInline= */ false);
   }
 
   Section(String title, boolean isRisky, List<Row> rows) {
@@ -65,7 +65,7 @@ record Section(
                     && (row.fields().isEmpty()
                         || !outputMode.printsOnScreen(TextKind.EXPLANATION)));
     return needsOnlyPaths
-        ? new Section(title, isRisky, rows, sharedMessages, List.of(), true)
+        ? new Section(title, isRisky, rows, sharedMessages, List.of(), /* isInline= */ true)
         : withSharedAdvice();
   }
 
@@ -82,7 +82,8 @@ record Section(
       rowCommands.add(command.get());
       rowsWithoutAdvice.add(row.withNotes(notes.subList(0, notes.size() - 1)));
     }
-    return new Section(title, isRisky, rowsWithoutAdvice, sharedMessages, rowCommands, false);
+    return new Section(
+        title, isRisky, rowsWithoutAdvice, sharedMessages, rowCommands, /* isInline= */ false);
   }
 
   List<Line> footer(Layout layout) {

@@ -43,7 +43,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
   /** The limit in each category. Every section needs a heading, even in a shortened plan. */
   private static final int MAX_SHARED_REASONS = 3;
 
-  /** The notes that a replacement's comparison with the current item would repeat. */
+  /** The notes to omit if the row shows how the item differs from the one that it replaces. */
   private static final Set<Note.Code> CODES_SHOWN_IN_DIFF =
       Set.of(SideEffect.LOSES_POLICIES, SideEffect.JOINS_GROUPS, SideEffect.REGAINS_SUBGROUPS);
 
@@ -119,7 +119,9 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
 
     List<Section> sections = new ArrayList<>();
     if (!restrictionRows.isEmpty()) {
-      sections.add(new Section("Added and kept, but can block clients", true, restrictionRows));
+      sections.add(
+          new Section(
+              "Added and kept, but can block clients", /* isRisky= */ true, restrictionRows));
     }
     if (!otherSkips.isEmpty()) {
       sections.addAll(sectionsByReason(otherSkips));
@@ -135,7 +137,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
   private Section absentSection(List<Skip> skips) {
     return new Section(
         title(Category.ABSENT),
-        true,
+        /* isRisky= */ true,
         skips.stream()
             .map(skip -> relativePath(skip.path()))
             .map(path -> new SecretsInArguments(List.of(path)).hideIn(path))
@@ -194,7 +196,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
             .toList();
     return rows.isEmpty()
         ? List.of()
-        : List.of(condenseIfCompact(new Section("Excluded", false, rows)));
+        : List.of(condenseIfCompact(new Section("Excluded", /* isRisky= */ false, rows)));
   }
 
   private String title(Category category) {
@@ -242,7 +244,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
         describeSourceVersion(change));
   }
 
-  /** A plan that chose a version by date has only one change, so its notice is about this one. */
+  /** Names the KV version that is recovered. The plan's notice counts if it has only one change. */
   private String describeSourceVersion(PlannedChange change) {
     return Stream.concat(
             change.notes().stream(),
@@ -261,6 +263,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
 
   private List<String> notesOf(PlannedChange change) {
     List<String> notes = new ArrayList<>();
+    // A change is in only one section, so its row must name its other risks.
     if (change.writeTimes().areOutsideWindow() && change.losesDataPermanently()) {
       notes.add(PlanTimes.describeOutside(report.window()));
     }
@@ -283,7 +286,9 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     change
         .accessChange()
         .ifPresent(accessChange ->
-            notes.addAll(AccessTexts.describe(change.path(), accessChange, true, outputMode)));
+            notes.addAll(
+                AccessTexts.describe(
+                    change.path(), accessChange, /* listsAll= */ true, outputMode)));
     hintFor(change.path())
         .filter(hint -> hint.policyDiff().isEmpty())
         .map(Hint::text)
@@ -311,7 +316,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
     return new Row(
         skip.isFailure() ? Marker.FAILURE : Marker.UNTOUCHED,
         relativePath(skip.path()),
-        false,
+        /* needsPause= */ false,
         Stream.concat(skip.fields().stream(), hint.flatMap(Hint::policyDiff).stream()).toList(),
         List.of(),
         () -> Stream.concat(notes.get().stream(), hint.map(Hint::text).stream()).toList(),
