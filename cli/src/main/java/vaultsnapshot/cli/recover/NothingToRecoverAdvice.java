@@ -82,9 +82,7 @@ final class NothingToRecoverAdvice {
     return Optional.empty();
   }
 
-  /**
-   * Warns about {@code --field host,user}, which isn't split because a name can contain a comma.
-   */
+  /** {@code --field host,user} isn't split, because a field's name can contain a comma. */
   static void suggestSeparateFields(
       SnapshotRecovery recovery, SingleSecret secret, RecoveryRequest request, RunResult result)
       throws IOException, InterruptedException {

@@ -27,10 +27,7 @@ import vaultsnapshot.recovery.write.api.LiveSecretReader;
 /** Offers to replace a URL, API path or policy glob, such as secret/data/db, by the item's path. */
 record PathCorrectionOffer(
     CliClusterConnection access, Interaction interaction, RecoveryRequest request) {
-  /**
-   * Returns the request with the corrections that the user has accepted. Corrections that can't be
-   * offered are only named.
-   */
+  /** Returns the request with the accepted corrections. Those that can't be offered are printed. */
   RecoveryRequest ask(OpenSnapshot snapshot) throws IOException, InterruptedException {
     return interaction.appliesSavedPlan()
         ? request

@@ -10,10 +10,8 @@ import vaultsnapshot.recovery.recover.PlannedRecover;
 import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 
 /**
- * Shows progress and warnings while {@code recover} compares a snapshot with the running cluster.
- *
- * @param showsCount whether to show how many items have been compared. It is false during a search
- *     of older snapshots, which has its own progress line
+ * Shows progress and warnings while {@code recover} compares a snapshot with the running cluster. A
+ * search of older snapshots has its own progress line, so it shows no count.
  */
 record RecoverProgress(CommandContext context, TemporarySnapshot file, boolean showsCount)
     implements PlannedRecover.Listener {

@@ -47,11 +47,7 @@ record RetainedVersionOffer(
 
   record Ended(RunResult result) implements Outcome {}
 
-  /**
-   * No version was offered, or the user prefers a snapshot.
-   *
-   * @param request the request, with any fields that the user has chosen
-   */
+  /** No version was offered or accepted. The request has any fields that the user has chosen. */
   record NeedsKeys(RecoveryRequest request, Optional<Answer.OlderSearch> olderAnswer)
       implements Outcome {}
 

@@ -27,10 +27,7 @@ final class SearchPolicy {
     PATHS_ABSENT,
     /** At some paths, the snapshot has nothing to recover, usually because nothing differs. */
     PATHS_UNCHANGED,
-    /**
-     * The plan has nothing to write. Its result ("Nothing was changed") is only printed if the
-     * search is declined or finds nothing.
-     */
+    /** The plan has nothing to write. Its result is printed unless a search finds another plan. */
     EMPTY_PLAN,
     /** The user chose {@code [o]lder} at the approval prompt. */
     OLDER_REQUESTED
@@ -287,10 +284,7 @@ final class SearchPolicy {
     return interaction.allows(Question.SEARCH_FOR_ABSENT) ? Step.ASK : abandonSearch();
   }
 
-  /**
-   * Abandons the first pending search, and returns the next step. This makes the command fail only
-   * if the search was for paths that the snapshot lacks.
-   */
+  /** Drops the first pending search. The command then fails only if that was for absent paths. */
   private Step abandonSearch() {
     Search search = pendingSearches.pop();
     if (search.reason() == Reason.PATHS_ABSENT) {

@@ -28,7 +28,7 @@ final class SecretOptions {
           "Recover this KV version from the running cluster. Needs no snapshot or unseal keys.")
   private Optional<Long> liveVersion = Optional.empty();
 
-  /** Validates these options against the command's other arguments. */
+  /** Validates these options. {@code isGiven} tells whether another option was typed. */
   SecretChoice read(List<RequestedPath> paths, Predicate<String> isGiven)
       throws InvalidInputException {
     SecretChoice choice =

@@ -30,9 +30,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 final class SkippedPlans {
   private record Source(String location, Instant takenAt) {}
 
-  /**
-   * The newest skipped snapshot of each item that an older plan lacked, or had another value for.
-   */
+  /** For each item that an older plan lacks or differs in, its newest skipped snapshot. */
   private final Map<FullPath, Source> sources = new TreeMap<>();
 
   /**
@@ -52,10 +50,7 @@ final class SkippedPlans {
             item, source, (one, other) -> other.takenAt().isAfter(one.takenAt()) ? other : one));
   }
 
-  /**
-   * Returns the paths that a plan recreates. A mount counts only if it is recovered whole, not if
-   * it is merely enabled to hold recovered items.
-   */
+  /** A mount counts only if it is recovered whole, not if it is merely enabled to hold items. */
   private static Set<FullPath> pathsRecreatedBy(Plan plan) {
     return plan.changes().stream()
         .filter(change -> change.action() == PlannedChange.Action.CREATE)
@@ -96,10 +91,7 @@ final class SkippedPlans {
     sources.clear();
   }
 
-  /**
-   * Returns warnings about the items that a skipped plan would have recreated, and that {@code
-   * plan} omits or recreates with older values.
-   */
+  /** Warns about the skipped items that {@code plan} omits, or recreates with older values. */
   List<Note> noticesFor(Plan plan, String location, Instant takenAt) {
     Set<FullPath> recreatedPaths = pathsRecreatedBy(plan);
     Map<Note, List<FullPath>> pathsByNotice = new LinkedHashMap<>();

@@ -78,12 +78,7 @@ public record IntervalSummary(
     return countsByKind.isEmpty() && gaps.isEmpty();
   }
 
-  /**
-   * Returns the summary as one line, which names as many changed paths as fit on the screen, but at
-   * least one.
-   *
-   * @param indent the number of characters that precede the summary on its line
-   */
+  /** Returns one line, with as many paths as fit after {@code indent} columns, but at least one. */
   public String text(Layout layout, int indent) {
     int namedCount = Math.min(firstChanges.size(), MAX_NAMED_PATHS);
     while (namedCount > 1 && indent + text(namedCount).length() > layout.window().columns()) {

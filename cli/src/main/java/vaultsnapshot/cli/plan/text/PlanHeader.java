@@ -39,12 +39,7 @@ record PlanHeader(
     return new PlanHeader(report, layout, now, OutputMode.COMPLETE, List.of(), List.of(), Set.of());
   }
 
-  /**
-   * Returns a header that adds what the command hasn't printed so far.
-   *
-   * @param outputMode the mode of this view of the plan. For the details, it is more complete than
-   *     the command's own mode
-   */
+  /** Adds what the command hasn't printed so far. The mode is this view's, not the command's. */
   static PlanHeader of(PlanReport report, CommandContext context, OutputMode outputMode) {
     List<String> explanations =
         outputMode.printsOnScreen(TextKind.EXPLANATION)

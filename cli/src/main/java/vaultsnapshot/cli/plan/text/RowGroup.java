@@ -124,10 +124,7 @@ final class RowGroup {
     return Stream.concat(nameLines(size(), layout).stream(), diff.stream()).toList();
   }
 
-  /**
-   * Renders as much of the group as fits in {@code height} screen rows: the first item names, or
-   * the first details if the group has only one row. Always returns at least one line.
-   */
+  /** Renders as much as fits in {@code height} screen rows, but at least one line. */
   List<Line> renderTruncated(int height, Layout layout) {
     if (size() == 1) {
       return truncateRow(rows.getFirst(), height, layout);

@@ -38,10 +38,7 @@ record Section(
     this(title, isRisky, rows, List.of());
   }
 
-  /**
-   * Returns a copy of the section whose shared messages are cut down to the reason: the first line
-   * of the first message, without a final sentence that introduces a command.
-   */
+  /** Keeps the first line of the shared messages, without a sentence that introduces a command. */
   Section withReasonOnly() {
     if (sharedMessages.isEmpty()) {
       return new Section(title, isRisky, rows);

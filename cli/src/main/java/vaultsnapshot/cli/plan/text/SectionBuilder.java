@@ -130,9 +130,8 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
   }
 
   /**
-   * Returns the section for requested paths that the snapshot lacks. It lists them without
-   * explanations, because a search of older snapshots may still find them. These paths are the
-   * user's own input, so anything that looks like a token or key is masked.
+   * Lists the paths without explanations, because a search of older snapshots may still find them.
+   * They are the user's own input, so anything that looks like a token or key is masked.
    */
   private Section absentSection(List<Skip> skips) {
     return new Section(
@@ -145,10 +144,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
             .toList());
   }
 
-  /**
-   * Returns the sections for skipped items of one category. Items that are skipped for the same
-   * reason get a section of their own, which states the reason once.
-   */
+  /** Items of one category that share a reason get their own section, which states it once. */
   private List<Section> sectionsByReason(List<Skip> skips) {
     String title = title(skips.getFirst().category());
     boolean isRisky = skips.getFirst().isFailure();
