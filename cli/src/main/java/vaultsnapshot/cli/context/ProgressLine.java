@@ -53,14 +53,10 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
     }
   }
 
-  /** Shows how many entries are done. */
   public synchronized void showEntryCount(String stage, int doneCount, Optional<Integer> total) {
     if (isDue(clock.instant())) {
-      print(
-          stage
-              + ": "
-              + (total.isPresent() ? doneCount + " of " : "")
-              + Amounts.count(total.orElse(doneCount), "entry"));
+      String prefix = total.isPresent() ? doneCount + " of " : "";
+      print(stage + ": " + prefix + Amounts.count(total.orElse(doneCount), "entry"));
     }
   }
 
@@ -98,7 +94,6 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
     clear();
   }
 
-  /** Erases the progress line from the terminal. */
   public synchronized void clear() {
     if (isVisible) {
       err.writeBytes(StatusLine.CLEAR_LINE);
@@ -117,8 +112,7 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
             if (context.layouts().err().isPlain()) {
               out.write(bytes, offset, length);
             } else {
-              // The log writes one whole line per call, so each call can be printed as one wrapped
-              // warning.
+              // The log writes one whole line per call, which becomes one wrapped warning.
               context.warn(new String(bytes, offset, length, StandardCharsets.UTF_8).strip());
             }
           }

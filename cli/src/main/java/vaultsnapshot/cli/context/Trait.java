@@ -33,7 +33,6 @@ public enum Trait {
   /** Stores a backup in the bucket, if one is configured. */
   STORES_BACKUP;
 
-  /** Returns whether a command's class or method has this trait in its {@link Traits}. */
   public boolean isDeclaredBy(CommandSpec command) {
     Traits declaredTraits =
         switch (command.userObject()) {

@@ -44,10 +44,6 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
         : messageWithoutValue();
   }
 
-  /**
-   * Returns the text that tells the user how to get help, and lists the subcommands if one was
-   * expected.
-   */
   public String advice() {
     String help = "For help, run: " + command().qualifiedName() + " --help";
     return commandNames().isEmpty() || command().parent() == null
@@ -98,10 +94,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
     return "Unknown option '%s'.%s".formatted(name, suggestion);
   }
 
-  /**
-   * Returns a hint for an option of Vault's CLI or Terraform that people type out of habit, such as
-   * {@code -mount}.
-   */
+  /** Covers the options of Vault's CLI and Terraform that people type out of habit. */
   private Optional<String> hintFor(String option) {
     return switch (option) {
       case "mount" -> Optional.of(" Include the mount in the path, as in secret/app/db.");
@@ -123,20 +116,12 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
   }
 
   private String approvalHint() {
-    List<String> options =
-        Stream.of("--yes", "--confirm")
-            .filter(optionNames()::contains)
-            .map(name -> name.equals("--confirm") ? "--confirm HOST" : name)
-            .toList();
-    return options.isEmpty()
-        ? " Omit it."
-        : " To skip the confirmation, use %s.".formatted(String.join(" and ", options));
+    List<String> options = Stream.of("--yes", "--confirm").filter(optionNames()::contains).toList();
+    String usage = String.join(" and ", options).replace("--confirm", "--confirm HOST");
+    return options.isEmpty() ? " Omit it." : " To skip the confirmation, use %s.".formatted(usage);
   }
 
-  /**
-   * Names an argument by its position, as in "Argument 3". If the argument appears several times,
-   * the last occurrence is taken to be the unexpected one.
-   */
+  /** If the argument appears several times, the last one is taken to be the unexpected one. */
   private String describePosition(String argument) {
     int index = arguments.lastIndexOf(argument);
     return index < 0 ? "An argument" : "Argument " + (index + 1);
@@ -173,10 +158,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
         || (letterCount >= 3 && name.startsWith(typedName));
   }
 
-  /**
-   * Returns the edit distance between two words: the number of letters that are added, missing,
-   * replaced, or swapped with their neighbor.
-   */
+  /** Counts the letters that are added, missing, replaced, or swapped with their neighbor. */
   private static int editDistance(String typedName, String name) {
     int[][] distances = new int[typedName.length() + 1][name.length() + 1];
     for (int i = 0; i <= typedName.length(); i++) {
@@ -200,9 +182,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
     return distances[typedName.length()][name.length()];
   }
 
-  /**
-   * Returns the error message with the invalid value removed, because the value could be a secret.
-   */
+  /** The invalid value could be a secret. */
   private String messageWithoutValue() {
     String message =
         Optional.ofNullable(failure.getMessage())

@@ -43,8 +43,7 @@ public final class CompletionCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     context.printData(AutoComplete.bash("vault-snapshot", specification.root().commandLine()));
-    // Also register the completion for ./vault-snapshot, which is how users run the CLI in a clone
-    // of the repository.
+    // In a clone of the repository, users run the CLI as ./vault-snapshot.
     context.printData("complete -F _complete_vault-snapshot -o default ./vault-snapshot");
     return ExitCode.SUCCESS;
   }

@@ -40,10 +40,7 @@ public final class HelpOverview {
         .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> layout.wrap(formatCommandList(root)));
   }
 
-  /**
-   * Returns a stub of a command with only its name and one-line description. That is all the
-   * top-level help needs, and avoids the cost of reading the command's options by reflection.
-   */
+  /** The top-level help needs only the name and header, and reading the options is slow. */
   public static CommandSpec stubOf(Object command) {
     Command annotation = command.getClass().getAnnotation(Command.class);
     CommandSpec header = CommandSpec.create().name(annotation.name());

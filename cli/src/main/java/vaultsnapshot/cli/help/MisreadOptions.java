@@ -26,7 +26,6 @@ public record MisreadOptions(RawCommandLine line, CommandContext context) {
   /** Picocli reads an empty value, such as that of an unset variable, as false. */
   private static final String EMPTY_DRY_RUN = "--dry-run=";
 
-  /** Returns the message that refuses the line, if it has such an option. */
   public Optional<String> findErrorMessage() {
     for (int index : line.positionalIndexes()) {
       if (index < line.endOfOptions() && isDisguised(line.word(index))) {
@@ -55,23 +54,19 @@ public record MisreadOptions(RawCommandLine line, CommandContext context) {
         + suggestOption(index, DISGUISED_OPTION).orElse("");
   }
 
-  /**
-   * Returns the message that refuses a line which only seems to ask for the help or the version,
-   * such as {@code verify -history DIRECTORY}.
-   */
+  /** Refuses a line that only seems to ask for help or the version, as in "verify -history". */
   public Optional<String> findAccidentalHelpMessage() {
     for (int index : line.positionalIndexes()) {
       Matcher word = LETTERS_AFTER_HELP.matcher(line.word(index));
       if (index < line.endOfOptions() && word.matches()) {
         // Other letters aren't shown, because they can be a value, as in -hSECRET.
         String name = "-" + word.group("name");
-        return suggestOption(index, LETTERS_AFTER_HELP)
-            .map(suggestion ->
-                "Unknown option '%s'. It needs two hyphens.%s".formatted(name, suggestion))
-            .or(() ->
-                Optional.of(
-                    "Unknown option: %s can't be followed by more letters."
-                        .formatted(name.substring(0, 2))));
+        Optional<String> advice = suggestOption(index, LETTERS_AFTER_HELP);
+        return Optional.of(
+            advice.isPresent()
+                ? "Unknown option '%s'. It needs two hyphens.%s".formatted(name, advice.get())
+                : "Unknown option: %s can't be followed by more letters."
+                    .formatted(name.substring(0, 2)));
       }
     }
     return Optional.empty();

@@ -1,11 +1,11 @@
 package vaultsnapshot.cli.inspect;
 
+import static java.time.ZoneOffset.UTC;
 import static java.time.temporal.ChronoUnit.DAYS;
 
 import com.google.gson.JsonObject;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,7 +40,6 @@ import vaultsnapshot.recovery.inspect.diff.ChangedItem;
 import vaultsnapshot.recovery.inspect.diff.DiffScope;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 import vaultsnapshot.recovery.plan.FieldDiff;
-import vaultsnapshot.recovery.snapshot.damage.UnreadableItems;
 import vaultsnapshot.recovery.snapshot.items.ApiFields;
 import vaultsnapshot.recovery.snapshot.items.FieldChange;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
@@ -58,18 +57,12 @@ record DiffPrinter(
     boolean showsPatch,
     Optional<Path> spareKeyFile,
     Set<PathCorrection> corrections) {
-  /**
-   * The maximum width of the path column. Longer paths overflow it, so that one long path doesn't
-   * push the details of all lines to the right.
-   */
+  /** Longer paths overflow the column, so that one doesn't push all details to the right. */
   private static final int MAX_PATH_COLUMN_WIDTH = 48;
 
   private static final int MAX_LISTED_NAMES = 20;
 
-  /**
-   * The most paths that a suggested 'recover' lists. With more changes, 'undo' is suggested
-   * instead.
-   */
+  /** With more changes, 'undo' is suggested instead of 'recover'. */
   private static final int MAX_SUGGESTED_PATHS = 3;
 
   /**
@@ -78,8 +71,6 @@ record DiffPrinter(
    * @param fromLocation the first snapshot's S3 URI or file path
    * @param toLocation the second snapshot's S3 URI or file path, or the address of the running
    *     cluster
-   * @param fromTime the time of the first snapshot
-   * @param toTime the time of the second snapshot
    * @param secretFields the changed fields of KV secrets, by path
    * @param gap the gap between the second snapshot and the later end time that the user asked for,
    *     if any. Changes in that gap aren't shown
@@ -102,11 +93,7 @@ record DiffPrinter(
     return "Downloading %d snapshots (%s).".formatted(snapshots.size(), Amounts.size(bytes));
   }
 
-  /**
-   * Prints the differences between two snapshots, followed by notes and a summary.
-   *
-   * @param typedFrom the command's FROM argument, which a suggested command repeats
-   */
+  /** A suggested command repeats {@code typedFrom}, the command's FROM argument. */
   void printChanges(Interval interval, String typedFrom) {
     SnapshotDiff diff = interval.diff();
     if (printsJson) {
@@ -119,23 +106,17 @@ record DiffPrinter(
               .max()
               .orElse(1);
       for (ChangedItem item : diff.items()) {
-        context.printData(
-            ("%-" + width + "s  %s")
-                .formatted(
-                    IntervalSummary.pathWithMarker(item.change()),
-                    formatDetails(item.change(), diff))
-                .strip());
-        // Print the changed fields as comments, so that they are skipped if the output is passed to
-        // --paths.
+        String path = IntervalSummary.pathWithMarker(item.change());
+        String details = formatDetails(item.change(), diff);
+        context.printData(("%-" + width + "s  %s").formatted(path, details).strip());
+        // Details are printed as comments, so that the output can be passed to --paths.
         fieldLines(interval, item).forEach(line -> context.printData("#   " + line));
         Layout layout = context.layouts().out();
-        item.policyTexts()
-            .filter(_ -> showsPatch)
-            .ifPresent(policy ->
-                Line.print(
-                    PolicyDiff.render("#   ", policy.before(), policy.after(), layout),
-                    context.out(),
-                    layout));
+        if (showsPatch && item.policyTexts().isPresent()) {
+          var policy = item.policyTexts().get();
+          List<Line> lines = PolicyDiff.render("#   ", policy.before(), policy.after(), layout);
+          Line.print(lines, context.out(), layout);
+        }
       }
     }
     notes(diff).forEach(context::inform);
@@ -145,32 +126,27 @@ record DiffPrinter(
   }
 
   private String describeGap(SnapshotGap gap, String typedFrom) {
+    String advice =
+        gap.nextSnapshot()
+            .map(next ->
+                "The next snapshot is from %s. To compare with that snapshot"
+                    .formatted(next.time()))
+            .orElse("There is no later snapshot yet. To compare with the running cluster");
+    Optional<String> to = gap.nextSnapshot().map(SnapshotGap.NextSnapshot::name);
+    List<String> options = new ArrayList<>(pathOptions());
+    if (showsPatch) {
+      options.add("--patch");
+    }
+    String command = commandRenderer().diffLine(typedFrom, to, options);
     return "Changes between %s and %s aren't shown, because the diff stops at the last snapshot before your end time. %s, run:%s"
-        .formatted(
-            gap.snapshotTime(),
-            gap.requestedTime(),
-            gap.nextSnapshot()
-                .map(next ->
-                    "The next snapshot is from %s. To compare with that snapshot"
-                        .formatted(next.time()))
-                .orElse("There is no later snapshot yet. To compare with the running cluster"),
-            commandRenderer()
-                .diffLine(
-                    typedFrom,
-                    gap.nextSnapshot().map(SnapshotGap.NextSnapshot::name),
-                    Stream.concat(
-                            pathOptions().stream(), Stream.of("--patch").filter(_ -> showsPatch))
-                        .toList()));
+        .formatted(gap.snapshotTime(), gap.requestedTime(), advice, command);
   }
 
   private CommandRenderer commandRenderer() {
     return CommandRenderer.of(context, ParallelCalls.DEFAULT_THREADS, spareKeyFile);
   }
 
-  /**
-   * Returns a table with the number of changes in each interval between snapshots. Scripts read
-   * this table, so it includes intervals without changes.
-   */
+  /** Scripts read this table, so it includes the intervals without changes. */
   private String countsTable(List<Interval> intervals) {
     boolean showsWhatColumn = !scope.paths().isEmpty();
     TextTable table =
@@ -202,21 +178,13 @@ record DiffPrinter(
 
   void printHistory(List<Interval> intervals, List<Entry> skippedSnapshots) {
     if (printsJson) {
-      context.printData(
-          RecordJson.format(
-                  Json.of(
-                      "intervals",
-                      intervals.stream().map(this::toJson).toList(),
-                      "leftOut",
-                      skippedSnapshots.stream().map(Entry::name).toList()))
-              .strip());
+      List<JsonObject> rows = intervals.stream().map(this::toJson).toList();
+      List<String> leftOut = skippedSnapshots.stream().map(Entry::name).toList();
+      context.printData(RecordJson.format(Json.of("intervals", rows, "leftOut", leftOut)).strip());
     } else if (context.isInteractive()) {
-      context.printData(
-          HistoryTable.render(
-              context.layouts().out(),
-              intervals,
-              skippedSnapshots.stream().map(Entry::time).toList(),
-              this::detailsOfOnlyChange));
+      List<Instant> skipped = skippedSnapshots.stream().map(Entry::time).toList();
+      Layout layout = context.layouts().out();
+      context.printData(HistoryTable.render(layout, intervals, skipped, this::detailsOfOnlyChange));
     } else {
       context.printData(countsTable(intervals));
       if (scope.paths().isEmpty()) {
@@ -226,19 +194,15 @@ record DiffPrinter(
     }
     Map<String, List<String>> endsByNote = new LinkedHashMap<>();
     for (Interval interval : intervals) {
-      notes(interval.diff())
-          .forEach(note ->
-              endsByNote
-                  .computeIfAbsent(note, _ -> new ArrayList<>())
-                  .add(interval.toTime().toString()));
+      for (String note : notes(interval.diff())) {
+        endsByNote.computeIfAbsent(note, _ -> new ArrayList<>()).add(interval.toTime().toString());
+      }
     }
-    endsByNote.forEach((note, ends) ->
-        context.inform(
-            "%s ending %s: %s"
-                .formatted(
-                    ends.size() == 1 ? "Interval" : "Intervals",
-                    InputProblems.joinFirstTen(ends, ", "),
-                    note)));
+    endsByNote.forEach((note, ends) -> {
+      String noun = ends.size() == 1 ? "Interval" : "Intervals";
+      context.inform(
+          "%s ending %s: %s".formatted(noun, InputProblems.joinFirstTen(ends, ", "), note));
+    });
     explainScope(intervals);
     suggestNextStep(intervals);
     if (!skippedSnapshots.isEmpty()) {
@@ -276,30 +240,21 @@ record DiffPrinter(
   }
 
   private void suggestCommands(Interval interval) {
+    String from = interval.fromLocation();
+    Optional<String> to = Optional.of(interval.toLocation());
     context.inform(
         "To list the changes in the interval ending %s, run:%s"
-            .formatted(
-                interval.toTime(),
-                commandRenderer()
-                    .diffLine(
-                        interval.fromLocation(),
-                        Optional.of(interval.toLocation()),
-                        pathOptions())));
+            .formatted(interval.toTime(), commandRenderer().diffLine(from, to, pathOptions())));
     // With --path, the user gets a command for those paths instead.
     if (scope.paths().isEmpty() && !interval.diff().comparesDifferentClusters()) {
       commandRenderer()
-          .render(
-              SuggestedUndo.of(
-                  interval.fromLocation(), Optional.of(interval.toLocation()), List.of()))
+          .render(SuggestedUndo.of(from, to, List.of()))
           .ifPresent(
               undo -> context.inform("To review and apply a plan that reverts them, run:" + undo));
     }
   }
 
-  /**
-   * Returns advice on reverting what was changed or deleted in an interval, usually with a command,
-   * or nothing if items were only added.
-   */
+  /** Says how to revert what an interval changed or deleted. Additions get no advice. */
   private Optional<String> recoveryAdvice(Interval interval) {
     List<ChangedItem> revertibleItems =
         interval.diff().items().stream()
@@ -361,10 +316,7 @@ record DiffPrinter(
     return lines;
   }
 
-  /**
-   * Prints notes about the namespace and about paths without changes, so that a mistyped path or a
-   * forgotten VAULT_NAMESPACE isn't mistaken for "no changes".
-   */
+  /** A mistyped path or a forgotten VAULT_NAMESPACE must not be mistaken for "no changes". */
   private void explainScope(List<Interval> intervals) {
     if (!scope.namespace().isEmpty()) {
       context.inform(
@@ -417,14 +369,11 @@ record DiffPrinter(
   }
 
   private static String formatDetails(Change change, SnapshotDiff diff) {
-    List<String> details = new ArrayList<>(detailPhrases(change));
+    List<String> details = detailPhrases(change);
     boolean isSameDay = diff.from().truncatedTo(DAYS).equals(diff.to().truncatedTo(DAYS));
     DateTimeFormatter format =
         isSameDay ? DateTimeFormatter.ISO_LOCAL_TIME : DateTimeFormatter.ISO_INSTANT;
-    change
-        .at()
-        .ifPresent(
-            changeTime -> details.add("at " + format.format(changeTime.atOffset(ZoneOffset.UTC))));
+    change.at().ifPresent(time -> details.add("at " + format.format(time.atOffset(UTC))));
     return Printable.escapeLine(String.join(", ", details));
   }
 
@@ -447,15 +396,11 @@ record DiffPrinter(
           "The first snapshot is the newer one, so the diff is reversed: + marks what was deleted. Swap the two snapshots for the usual order.");
     }
     if (!diff.unreadableItems().isEmpty()) {
+      List<String> paths =
+          diff.unreadableItems().stream().map(item -> item.path()).distinct().toList();
       notes.add(
           "Not compared, because of damaged records: "
-              + Printable.escapeLine(
-                  joinShortened(
-                      diff.unreadableItems().stream()
-                          .map(UnreadableItems.UnreadableItem::path)
-                          .distinct()
-                          .toList(),
-                      ", ")));
+              + Printable.escapeLine(joinShortened(paths, ", ")));
     }
     if (diff.comparesDifferentClusters()) {
       notes.add("The snapshots come from different clusters.");
@@ -511,42 +456,30 @@ record DiffPrinter(
             .filter(_ -> showsPatch)
             .map(policy -> PolicyDiff.diffLines(policy.before(), policy.after()));
     List<String> secretLines = fieldLines(interval, item);
-    change
-        .asMap()
-        .putAll(
-            Json.of("diff", secretLines.isEmpty() ? policyLines : Optional.of(secretLines))
-                .asMap());
+    Optional<List<String>> lines = secretLines.isEmpty() ? policyLines : Optional.of(secretLines);
+    change.asMap().putAll(Json.of("diff", lines).asMap());
     return change;
   }
 
   private JsonObject toJson(Interval interval) {
     SnapshotDiff diff = interval.diff();
-    return Json.of(
-        "from",
-        Json.of("location", interval.fromLocation(), "takenAt", diff.from().toString()),
-        "to",
-        Json.of("location", interval.toLocation(), "takenAt", diff.to().toString()),
-        "until",
-        interval.toTime().toString(),
-        "added",
-        diff.count(Kind.ADDED),
-        "changed",
-        diff.count(Kind.CHANGED),
-        "deleted",
-        diff.count(Kind.DELETED),
-        "changes",
-        diff.items().stream().map(item -> toJson(interval, item)).toList(),
-        "unreadable",
+    List<JsonObject> unreadable =
         diff.unreadableItems().stream()
             .map(item ->
                 Json.of("path", item.path(), "in", item.isInCluster() ? "cluster" : "snapshot"))
-            .toList(),
-        "changesAtOtherPaths",
-        diff.outOfScopeCount(),
-        "noise",
-        RecordJson.toObject(diff.routineChangeCounts()),
-        "notes",
-        notes(diff));
+            .toList();
+    return Json.of(
+        "from", Json.of("location", interval.fromLocation(), "takenAt", diff.from().toString()),
+        "to", Json.of("location", interval.toLocation(), "takenAt", diff.to().toString()),
+        "until", interval.toTime().toString(),
+        "added", diff.count(Kind.ADDED),
+        "changed", diff.count(Kind.CHANGED),
+        "deleted", diff.count(Kind.DELETED),
+        "changes", diff.items().stream().map(item -> toJson(interval, item)).toList(),
+        "unreadable", unreadable,
+        "changesAtOtherPaths", diff.outOfScopeCount(),
+        "noise", RecordJson.toObject(diff.routineChangeCounts()),
+        "notes", notes(diff));
   }
 
   private static String joinShortened(List<String> names, String separator) {

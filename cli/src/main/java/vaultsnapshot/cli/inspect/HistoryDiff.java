@@ -23,11 +23,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 /** Compares consecutive snapshots of a history, for {@code diff --since}. */
 record HistoryDiff(CommandContext context, SnapshotHistory history, SnapshotComparer comparer) {
 
-  /**
-   * The snapshots of a period.
-   *
-   * @param unreadableEntries those that can't be downloaded, such as archived ones
-   */
+  /** The snapshots of a period. Unreadable ones, such as archived ones, can't be downloaded. */
   record Series(List<Entry> readableNewestFirst, List<Entry> unreadableEntries) {}
 
   /**

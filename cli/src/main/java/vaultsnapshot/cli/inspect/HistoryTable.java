@@ -27,14 +27,7 @@ final class HistoryTable {
     this.layout = layout;
   }
 
-  /**
-   * Renders the table.
-   *
-   * @param intervals the compared pairs of snapshots, oldest first
-   * @param unreadableTimes the times of the snapshots that were skipped because they couldn't be
-   *     read
-   * @param details a function that returns the text to print after an interval's changes
-   */
+  /** Renders the intervals, oldest first, each with its {@code details} at the end. */
   static String render(
       Layout layout,
       List<Interval> intervals,
@@ -48,11 +41,8 @@ final class HistoryTable {
     Instant start = intervals.getFirst().fromTime();
     Instant end = intervals.getLast().toTime();
     if (!skippedTimes.headSet(start).isEmpty()) {
-      historyTable.addOrHideInterval(
-          skippedTimes.first(),
-          start,
-          IntervalSummary.ofUnreadable(skippedTimes.headSet(start).size()),
-          "");
+      IntervalSummary summary = IntervalSummary.ofUnreadable(skippedTimes.headSet(start).size());
+      historyTable.addOrHideInterval(skippedTimes.first(), start, summary, /* details= */ "");
     }
     for (Interval interval : intervals) {
       long skippedCount =
@@ -66,11 +56,8 @@ final class HistoryTable {
           details.apply(interval.diff()));
     }
     if (!skippedTimes.tailSet(end).isEmpty()) {
-      historyTable.addOrHideInterval(
-          end,
-          skippedTimes.last(),
-          IntervalSummary.ofUnreadable(skippedTimes.tailSet(end).size()),
-          "");
+      IntervalSummary summary = IntervalSummary.ofUnreadable(skippedTimes.tailSet(end).size());
+      historyTable.addOrHideInterval(end, skippedTimes.last(), summary, /* details= */ "");
     }
     return historyTable.text();
   }
@@ -88,11 +75,11 @@ final class HistoryTable {
   }
 
   private String text() {
-    return ((shownCount == 0 ? "" : table.text())
-            + "\n"
-            + (hiddenCount == 0
-                ? ""
-                : IntervalSummary.describeHiddenIntervals(hiddenCount, shownCount > 0)))
-        .strip();
+    String rows = shownCount == 0 ? "" : table.text();
+    String footer =
+        hiddenCount == 0
+            ? ""
+            : IntervalSummary.describeHiddenIntervals(hiddenCount, shownCount > 0);
+    return (rows + "\n" + footer).strip();
   }
 }

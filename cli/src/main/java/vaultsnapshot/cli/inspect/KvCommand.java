@@ -89,7 +89,6 @@ public record KvCommand(CommandContext context) {
     return ExitCode.SUCCESS;
   }
 
-  /** Prints the secrets as a table, and returns true if there were none. */
   private boolean printTableAndCheckEmpty(
       OpenSnapshot openSnapshot, String namespacePrefix, String pathInNamespace)
       throws IOException, InterruptedException {
@@ -111,10 +110,7 @@ public record KvCommand(CommandContext context) {
     return listing.isEmpty();
   }
 
-  /**
-   * Returns the KV secrets of one namespace, whose path is {@code VAULT_NAMESPACE} followed by
-   * {@code namespacePrefix}.
-   */
+  /** The namespace is {@code VAULT_NAMESPACE} followed by {@code namespacePrefix}. */
   private KvSecretReader secrets(OpenSnapshot snapshot, String namespacePrefix) throws IOException {
     return new KvSecretReader(
         snapshot.namespace(SecretPathConverter.normalize(userNamespacePrefix() + namespacePrefix)));
@@ -184,11 +180,8 @@ public record KvCommand(CommandContext context) {
       }
       KvSecret secret;
       try {
-        secret =
-            read(
-                secrets(openSnapshot, namespacePrefix),
-                path.substring(namespacePrefix.length()),
-                version);
+        String pathInNamespace = path.substring(namespacePrefix.length());
+        secret = read(secrets(openSnapshot, namespacePrefix), pathInNamespace, version);
       } catch (MissingFromSnapshotException missing) {
         String message =
             PathCorrections.correctionAdvice(openSnapshot, context.namespace(), path)
@@ -213,10 +206,7 @@ public record KvCommand(CommandContext context) {
     return ExitCode.SUCCESS;
   }
 
-  /**
-   * Reads the path as typed, and retries without surrounding whitespace if the snapshot has no such
-   * secret.
-   */
+  /** Reads the path as typed, or else without its surrounding whitespace. */
   private static KvSecret read(KvSecretReader secrets, String path, Optional<Long> version)
       throws IOException, InterruptedException {
     try {
@@ -236,16 +226,12 @@ public record KvCommand(CommandContext context) {
 
   private void printField(KvSecret secret, String name) throws IOException, InterruptedException {
     if (!secret.data().has(name)) {
+      String names = Printable.escapeLine(String.join(", ", secret.data().keySet()));
       throw new ExplainedException(
-          "%s has no field '%s'. Its fields are: %s"
-              .formatted(
-                  secret.path(),
-                  name,
-                  Printable.escapeLine(String.join(", ", secret.data().keySet()))));
+          "%s has no field '%s'. Its fields are: %s".formatted(secret.path(), name, names));
     }
     String value = text(secret.data().get(name)) + "\n";
-    // Escape control characters only on a terminal, which would interpret them. Programs need the
-    // exact value.
+    // A terminal would interpret control characters, but programs need the exact value.
     String printedValue =
         SafeOutput.isStdoutTerminal() ? Printable.escapeKeepingLineBreaks(value) : value;
     context.out().writeBytes(printedValue.getBytes(StandardCharsets.UTF_8));

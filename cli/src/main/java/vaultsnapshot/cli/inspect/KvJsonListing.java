@@ -5,19 +5,12 @@ import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.kv.ListedSecret;
 
-/**
- * Prints {@code kv list --json} as the secrets are read, so that memory use doesn't grow with their
- * number.
- */
+/** Prints {@code kv list --json} as the secrets are read, so that memory use stays constant. */
 final class KvJsonListing {
   private final CommandContext context;
   private final String namespacePrefix;
   private boolean isEmpty = true;
 
-  /**
-   * Creates a listing that puts the namespace prefix, as the user typed it, before each secret's
-   * path.
-   */
   KvJsonListing(CommandContext context, String namespacePrefix) {
     this.context = context;
     this.namespacePrefix = namespacePrefix;
@@ -34,10 +27,7 @@ final class KvJsonListing {
     isEmpty = false;
   }
 
-  /**
-   * Closes the JSON list. It isn't called after a failure, so that no program mistakes a partial
-   * list for a complete one.
-   */
+  /** Don't call this after a failure: a program would take the partial list for complete. */
   void finish() {
     if (!isEmpty) {
       context.printData("\n]}");

@@ -8,15 +8,9 @@ import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.kv.ListedSecret;
 
-/**
- * Prints the rows of {@code kv list} in batches, so that memory use doesn't grow with the number of
- * secrets.
- */
+/** Prints the rows of {@code kv list} in batches, so that memory use stays constant. */
 final class KvListing {
-  /**
-   * The number of rows that are sorted and printed at a time. This limits memory use, but means
-   * that a longer list is only sorted within each batch.
-   */
+  /** A longer list is only sorted within each batch. */
   private static final int BATCH_SIZE = 10_000;
 
   private static final int MAX_DELETED_PATHS_SHOWN = 10;
@@ -36,10 +30,6 @@ final class KvListing {
    */
   private record Row(String path, String text) {}
 
-  /**
-   * Creates a listing that puts the namespace prefix, as the user typed it, before each secret's
-   * path.
-   */
   KvListing(CommandContext context, String namespacePrefix) {
     this.context = context;
     this.namespacePrefix = namespacePrefix;
@@ -66,39 +56,23 @@ final class KvListing {
     }
   }
 
-  /**
-   * Formats one row. It uses concatenation, because a format string would be parsed again for every
-   * secret.
-   */
+  /** Concatenates, because a format string would be parsed again for every secret. */
   private static String formatRow(String version, String time, String path) {
-    return version
-        + padding(VERSION_WIDTH, version)
-        + time
-        + padding(TIME_WIDTH, time)
-        + path
-        + "\n";
+    return column(version, VERSION_WIDTH) + column(time, TIME_WIDTH) + path + "\n";
   }
 
-  /**
-   * Returns the spaces that pad {@code text} to the column's width, plus two that separate the
-   * columns.
-   */
-  private static String padding(int width, String text) {
-    return " ".repeat(Math.max(0, width - text.length()) + 2);
+  private static String column(String text, int width) {
+    return text + " ".repeat(Math.max(0, width - text.length())) + "  ";
   }
 
   private void printBatch() {
     batch.sort(Comparator.comparing(Row::path));
-    // Print the batch in one call, because separate writes for each line would dominate the running
-    // time.
+    // A separate write for each line would dominate the running time.
     context.out().print(batch.stream().map(Row::text).collect(Collectors.joining()));
     batch.clear();
   }
 
-  /**
-   * Prints the last rows. Deleted secrets are listed in a separate note, because scripts parse the
-   * rows.
-   */
+  /** Prints the last rows. Deleted secrets get a separate note, because scripts parse rows. */
   void finish() {
     printBatch();
     if (deletedCount > 0) {

@@ -153,10 +153,7 @@ public final class OpenCommand implements Callable<Integer> {
             words.stream().limit(snapshotWordCount).findFirst(), option, context.clock());
   }
 
-  /**
-   * Fails if the command to run isn't on the PATH, so that a typo is reported before the snapshot
-   * is downloaded.
-   */
+  /** Reports a typo before the snapshot is downloaded. */
   private void requireCommandOnPath() throws InvalidInputException {
     if (!command.isEmpty()
         && InstalledServer.findProgram(pathVariable(), command.getFirst()).isEmpty()) {
@@ -255,7 +252,6 @@ public final class OpenCommand implements Callable<Integer> {
     }
   }
 
-  /** Shows how to use the server, and waits for Ctrl-C. */
   private int keepOpen(TemporaryServer server) throws IOException, InterruptedException {
     context.printData(new ServerVariables(server).exportCommands(context.variables()));
     if (server.hasWebUi(Deadlines.forLookup())) {

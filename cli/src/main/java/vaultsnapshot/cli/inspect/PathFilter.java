@@ -28,9 +28,7 @@ final class PathFilter {
     this.paths = new ArrayList<>(typedPaths);
   }
 
-  /**
-   * Compares two snapshots at the filter's paths, with policies' paths spelled as they are stored.
-   */
+  /** Also respells policy paths as they are stored, and adds to {@link #corrections()}. */
   SnapshotDiff diff(OpenSnapshot before, OpenSnapshot after) throws IOException {
     Set<String> namespaces = new HashSet<>(before.namespacePaths());
     namespaces.addAll(after.namespacePaths());
@@ -42,7 +40,6 @@ final class PathFilter {
     return SnapshotDiff.betweenIncludingExpiries(before, after, scope());
   }
 
-  /** Fails if neither snapshot has the user's namespace. */
   void requireNamespace(OpenSnapshot before, OpenSnapshot after) throws IOException {
     String prefix = FullPath.namespacePrefix(namespace);
     if (!prefix.isEmpty() && !before.namespacePaths().contains(prefix)) {

@@ -30,9 +30,7 @@ final class RestoreTestRecorder {
 
   private final CommandContext context;
 
-  /**
-   * Where the result is published. Another tool's backups have no stack whose alarms would read it.
-   */
+  /** Empty for another tool's backups, which have no stack whose alarms would read the result. */
   private final Optional<ClusterMetrics> metrics;
 
   private String location = UNKNOWN;
@@ -44,10 +42,7 @@ final class RestoreTestRecorder {
     this.metrics = metrics;
   }
 
-  /**
-   * Prepares to record a restore test of the given snapshot. The cluster is determined before the
-   * test, so that a failure can be recorded even if the snapshot doesn't exist.
-   */
+  /** Determines the cluster now, so that even a missing snapshot is recorded as a failure. */
   static RestoreTestRecorder forSnapshot(CommandContext context, String snapshot)
       throws IOException, InterruptedException {
     if (context.historyOption().address().isPresent()) {
@@ -71,10 +66,7 @@ final class RestoreTestRecorder {
     }
   }
 
-  /**
-   * Fails if the snapshot, {@code --cluster} and {@code CLUSTER_NAME} name different clusters, so
-   * that the test's result isn't recorded for the wrong cluster.
-   */
+  /** The result must not be recorded for the wrong cluster. */
   private static void requireOneCluster(
       CommandContext context, String snapshot, String catalogCluster) throws InvalidInputException {
     String snapshotCluster =
@@ -96,10 +88,7 @@ final class RestoreTestRecorder {
     }
   }
 
-  /**
-   * Records the snapshot's location, and returns a wrapper that also records its SHA-256 when the
-   * test reads it.
-   */
+  /** Notes the snapshot's location for the summary, and its SHA-256 once the result is read. */
   SelectedSnapshot withHashRecording(SelectedSnapshot selected) {
     location = selected.location();
     return new HashedSnapshot(selected, hash -> sha256 = hash);
@@ -145,9 +134,7 @@ final class RestoreTestRecorder {
             passed ? "passed" : "failed");
   }
 
-  /**
-   * Sends the result to CloudWatch, except with {@code --history}. Returns false if sending failed.
-   */
+  /** Returns false only if sending failed. With {@code --history}, nothing is sent. */
   private boolean publishResult(boolean passed) {
     if (metrics.isEmpty()) {
       context.inform(

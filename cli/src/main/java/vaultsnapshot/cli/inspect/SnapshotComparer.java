@@ -165,8 +165,7 @@ record SnapshotComparer(
     try {
       return listsFields ? SecretFields.changedBetween(before, after, diff) : Map.of();
     } catch (DamagedArchiveException damaged) {
-      // Only warn. The list of changes is computed without the secrets' values, so it is still
-      // correct.
+      // The list of changes doesn't depend on the secrets' values, so it is still correct.
       context.warn("Warning: The changed fields of secrets aren't shown. " + damaged.getMessage());
       return Map.of();
     }

@@ -13,7 +13,6 @@ public final class AwsOptions {
   @Option(names = "--region", paramLabel = "NAME", description = "Use this AWS Region.")
   private Optional<String> region = Optional.empty();
 
-  /** Returns these options, with each missing one taken from {@code defaults}. */
   public AwsOptions withDefaultsFrom(AwsOptions defaults) {
     AwsOptions mergedOptions = new AwsOptions();
     mergedOptions.profile = profile.or(() -> defaults.profile);

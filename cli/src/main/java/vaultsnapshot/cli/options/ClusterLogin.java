@@ -26,10 +26,7 @@ public final class ClusterLogin {
 
   private ClusterLogin() {}
 
-  /**
-   * Creates a Vault client that retries requests that a rate limit quota rejects. The caller closes
-   * it.
-   */
+  /** Creates a client that retries what a rate limit quota rejects. The caller closes it. */
   public static VaultClient connectWithRetries(CommandContext context)
       throws InvalidInputException {
     return connectWithRetries(context, ParallelCalls.DEFAULT_THREADS);
@@ -51,11 +48,7 @@ public final class ClusterLogin {
             MAX_QUOTA_WAIT, node -> isPaused(DataApi.of(vault, node, token, "")), onRateLimit));
   }
 
-  /**
-   * Returns whether the rate limiting comes from a pause of {@code recover} or {@code undo}. A
-   * pause rejects requests like any other quota, but leaves the quota configuration readable, which
-   * identifies it.
-   */
+  /** A pause rejects requests like any other quota, but leaves the quota settings readable. */
   private static boolean isPaused(DataApi api) {
     try {
       return ClientPause.readActive(api).isPresent();
@@ -85,7 +78,6 @@ public final class ClusterLogin {
     return new Secret(VaultVariables.token(context.environmentWithToken()));
   }
 
-  /** Finds the active node, and returns a session with it that uses the user's Vault token. */
   public static VaultSession logIn(CommandContext context, VaultClient vault)
       throws IOException, InterruptedException {
     return vault.login(

@@ -3,10 +3,7 @@ package vaultsnapshot.cli.options;
 import picocli.CommandLine.Option;
 import vaultsnapshot.core.errors.InvalidInputException;
 
-/**
- * Hidden legacy options. Scripts that pass them either keep working, or get an error that names the
- * replacement.
- */
+/** Hidden legacy options. Scripts that pass them keep working, or are told the replacement. */
 public final class LegacyOptions {
   @Option(names = "--accept-rebuild", hidden = true, description = "Not needed any more.")
   @SuppressWarnings("unused") // A rebuilt cluster is always accepted.

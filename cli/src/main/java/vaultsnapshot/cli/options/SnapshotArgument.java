@@ -10,10 +10,7 @@ import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
 
-/**
- * The argument that selects a command's snapshot, given either positionally or as {@code
- * --snapshot}.
- */
+/** Selects a command's snapshot, either positionally or with {@code --snapshot}. */
 public final class SnapshotArgument {
   @Parameters(paramLabel = "SNAPSHOT", arity = "0..1", description = SnapshotSelector.ARGUMENT_HELP)
   private Optional<String> argument = Optional.empty();
@@ -36,10 +33,7 @@ public final class SnapshotArgument {
     return resolvedValue.orElse(SnapshotSelector.NEWEST);
   }
 
-  /**
-   * Returns the argument that selects the snapshot, and fails if there is none. This is for
-   * commands that must not default to the newest snapshot.
-   */
+  /** For commands that must not default to the newest snapshot. */
   public String requireValue() throws InvalidInputException {
     return requireValue(argument, option, clock);
   }

@@ -25,10 +25,7 @@ public final class SnapshotReadOptions extends SpareKeyOption {
     return argument;
   }
 
-  /**
-   * Warns if a Vault path looks like a local snapshot file. It isn't an error, because a secret's
-   * name may end with ".snap" too.
-   */
+  /** It isn't an error, because a secret's name may end with ".snap" too. */
   public void warnIfSnapshotFiles(CommandContext context, List<String> vaultPaths) {
     for (String path : vaultPaths) {
       if (argument.equals(SnapshotSelector.NEWEST)
@@ -41,9 +38,7 @@ public final class SnapshotReadOptions extends SpareKeyOption {
     }
   }
 
-  /**
-   * Returns a hint on its own line if other tools' snapshots may have what the selected one lacks.
-   */
+  /** Returns a line that points to other tools' snapshots, which may have what this one lacks. */
   public String otherToolsHint(CommandContext context) throws InterruptedException {
     return SnapshotSelector.selectsByTime(argument)
         ? ForeignSnapshotHints.findHint(context).map("\n"::concat).orElse("")

@@ -12,10 +12,7 @@ public final class YesOption {
       description = "Skip the final confirmation. Other prompts still appear.")
   private boolean yes;
 
-  /**
-   * A hidden {@code --yes} that has no effect, for commands that are confirmed with the host name,
-   * which only {@code --confirm} can supply.
-   */
+  /** An ignored {@code --yes}, for commands that only {@code --confirm HOST} can confirm. */
   public static final class WithoutEffect {
     @Option(
         names = {"-y", "--yes"},
@@ -28,10 +25,7 @@ public final class YesOption {
     return yes;
   }
 
-  /**
-   * Asks a question that {@code --yes} doesn't answer. With {@code --yes}, the end of standard
-   * input counts as no.
-   */
+  /** Asks even with {@code --yes}, but the end of standard input then counts as no. */
   public boolean askOptionalQuestion(CommandContext context, String question)
       throws IOException, InterruptedException {
     try {
@@ -46,7 +40,6 @@ public final class YesOption {
     }
   }
 
-  /** Asks for the final confirmation, unless {@code --yes} was given. */
   public boolean askFinalConfirmation(CommandContext context, String question)
       throws IOException, InterruptedException {
     if (yes) {

@@ -145,16 +145,12 @@ public final class EndPauseCommand implements Callable<Integer> {
     return "  %s: %s".formatted(Printable.shellWord(step.path()), Printable.escapeLine(change));
   }
 
-  /**
-   * Asks the configured addresses directly, because the quota may reject the search for a node too.
-   */
+  /** Asks each configured address, because the quota may reject the search for a node too. */
   private boolean probeForRateLimit(VaultClient vault) throws IOException, InterruptedException {
     for (URI address : vault.addresses()) {
       try {
-        if (DataApi.of(vault, address, ClusterLogin.requireToken(context), "")
-                .readRaw(ClientPause.ADDED_QUOTA_PATH)
-                .status()
-            == 429) {
+        DataApi api = DataApi.of(vault, address, ClusterLogin.requireToken(context), "");
+        if (api.readRaw(ClientPause.ADDED_QUOTA_PATH).status() == 429) {
           return true;
         }
       } catch (VaultException unreachable) {

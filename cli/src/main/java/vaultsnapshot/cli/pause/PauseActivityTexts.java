@@ -10,19 +10,11 @@ import vaultsnapshot.recovery.pause.PauseActivity;
 final class PauseActivityTexts {
   private PauseActivityTexts() {}
 
-  /**
-   * Returns the message that lists the writes and running requests that made an attempt at a pause
-   * fail.
-   */
   static String abortedAttemptMessage(PauseActivity activity) {
     return "Vault may have changed data although clients were blocked:"
         + formatActivityList(activity);
   }
 
-  /**
-   * Returns warnings about the concurrent writes and lease revocations that the pause's restore may
-   * have reverted.
-   */
   static List<String> overwrittenWriteWarnings(PauseActivity activity) {
     List<String> lines = new ArrayList<>();
     if (!activity.isQuiet()) {

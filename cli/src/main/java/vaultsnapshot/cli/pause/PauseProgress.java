@@ -26,7 +26,6 @@ public final class PauseProgress implements PauseListener {
     this.context = context;
   }
 
-  /** Returns the progress message for a stage of the pause. */
   public static String stageMessage(RestoreStage stage) {
     return switch (stage) {
       // Avoid the word "Restoring", which would suggest that all data is being reverted.

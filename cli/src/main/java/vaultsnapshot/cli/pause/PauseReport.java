@@ -9,6 +9,7 @@ import vaultsnapshot.cli.cluster.RestoreStageTexts;
 import vaultsnapshot.cli.cluster.SafetyBackup;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.terminal.TextKind;
+import vaultsnapshot.recovery.cluster.StandbyCheck.StandbyProblem;
 import vaultsnapshot.recovery.pause.PauseCheck;
 import vaultsnapshot.recovery.pause.PauseListener;
 import vaultsnapshot.recovery.pause.PausePlan;
@@ -24,10 +25,7 @@ public final class PauseReport implements PauseRunner.Listener {
   private final PausePlan plan;
   private final RunRecorder runRecord;
 
-  /**
-   * Whether the user has the advice to restore the backup in a file, so that only a failure prints
-   * it.
-   */
+  /** Whether a file has the advice on restoring the backup, so only a failure prints it. */
   private boolean isRestoreAdviceSaved;
 
   private Optional<Path> backupAwaitingAdvice = Optional.empty();
@@ -103,10 +101,9 @@ public final class PauseReport implements PauseRunner.Listener {
   @Override
   public void onChecked(PauseCheck check, PauseResult result) {
     PauseTexts.unreadableWarning(check.unreadablePaths()).ifPresent(context::inform);
-    check
-        .standbyProblems()
-        .forEach(standbyProblem ->
-            context.inform(PauseTexts.standbyAdvice(plan.target(), standbyProblem)));
+    for (StandbyProblem problem : check.standbyProblems()) {
+      context.inform(PauseTexts.standbyAdvice(plan.target(), problem));
+    }
     PauseTexts.standbyRestartNotice(plan).ifPresent(context::inform);
     plan.selfSealedNamespaces()
         .forEach(

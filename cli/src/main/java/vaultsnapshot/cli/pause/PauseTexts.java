@@ -17,15 +17,11 @@ import vaultsnapshot.recovery.pause.PauseItem;
 import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.pause.PauseResult;
 
-/**
- * The messages about a pause, during which {@code recover} or {@code undo} writes data while
- * clients are blocked.
- */
+/** The messages about a pause, in which clients are blocked while data is written. */
 public final class PauseTexts {
 
   private PauseTexts() {}
 
-  /** Returns the estimated downtime and the warnings that a plan shows for its pause. */
   public static PlanReport.Downtime downtime(PausePlan plan) {
     List<String> lines = new ArrayList<>(PauseScheduleTexts.planWarnings(plan.schedule()));
     if (!plan.auditDevices().isEmpty()) {
@@ -52,10 +48,6 @@ public final class PauseTexts {
         plan.schedule().expectedDowntime().plusMillis(500).toSeconds(), lines);
   }
 
-  /**
-   * Returns a message that says whether clients are still blocked, or else how long the pause
-   * lasted.
-   */
   static String describeEnd(PauseResult result, String program) {
     String stateMessage = RestoreStageTexts.describePauseState(result.pauseState(), program);
     if (result.pauseState().clients() != PauseState.Clients.PAUSE_ENDED
@@ -66,7 +58,6 @@ public final class PauseTexts {
         .formatted(stateMessage, PlanRenderer.formatDuration(result.duration()));
   }
 
-  /** Returns a notice about the standbys that keep stale cached items until they are restarted. */
   static Optional<String> standbyRestartNotice(PausePlan plan) {
     return Optional.of(plan.pathsCachedByStandbys())
         .filter(items -> !items.isEmpty())
@@ -78,10 +69,7 @@ public final class PauseTexts {
                         String.join(", ", plan.target().standbyAddresses().keySet()))));
   }
 
-  /**
-   * Returns advice on the steps that follow a pause's restore, such as restarting standbys. It is
-   * for a command that stopped early and may have skipped those steps.
-   */
+  /** For a command that stopped early, and may have skipped the steps after a pause's restore. */
   static List<String> remainingStepsAdvice(PausePlan plan) {
     List<String> lines = new ArrayList<>();
     if (plan.items().stream().anyMatch(PauseItem::needsUnlockOrRotation)) {
@@ -98,21 +86,18 @@ public final class PauseTexts {
     return lines;
   }
 
-  /** Returns a warning about the items that couldn't be read back, naming the first one. */
   static Optional<String> unreadableWarning(List<String> paths) {
-    return paths.stream()
-        .findFirst()
-        .map(firstPath ->
-            Printable.escapeLine(
-                "Couldn't verify %s: your token lacks the 'read' capability, or the server didn't respond. To confirm the recovery, read %s yourself."
-                    .formatted(
-                        paths.size() == 1
-                            ? firstPath
-                            : Amounts.count(paths.size(), "item") + ", such as " + firstPath,
-                        paths.size() == 1 ? "the item" : "the items")));
+    if (paths.isEmpty()) {
+      return Optional.empty();
+    }
+    String others = paths.size() == 1 ? "" : Amounts.count(paths.size(), "item") + ", such as ";
+    return Optional.of(
+        Printable.escapeLine(
+            "Couldn't verify %s: your token lacks the 'read' capability, or the server didn't respond. To confirm the recovery, read %s yourself."
+                .formatted(
+                    others + paths.getFirst(), paths.size() == 1 ? "the item" : "the items")));
   }
 
-  /** Returns advice for a standby that is unreachable or doesn't serve the recovered data. */
   static String standbyAdvice(TargetCluster target, StandbyCheck.StandbyProblem problem) {
     if (problem.isResponding()) {
       return "The node %s still rejects client requests or doesn't serve the recovered data. Restart and unseal it."

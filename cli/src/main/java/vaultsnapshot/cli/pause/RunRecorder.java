@@ -57,10 +57,7 @@ public final class RunRecorder implements AutoCloseable {
     this.printsJson = printsJson;
   }
 
-  /**
-   * Returns the context for the command's text output. With {@code --json}, that text goes to
-   * standard error, so that standard output has only the JSON.
-   */
+  /** With {@code --json}, text goes to standard error, so standard output has only the JSON. */
   public CommandContext textOutputContext() {
     return printsJson ? context.withTextOnStandardError() : context;
   }
@@ -85,14 +82,10 @@ public final class RunRecorder implements AutoCloseable {
   public void recordStart(TokenStatus token) {
     runMetadata =
         Json.of(
-            "user",
-            System.getProperty("user.name", ""),
-            "tokenName",
-            token.displayName(),
-            "entityId",
-            Optional.of(token.entityId()).filter(id -> !id.isEmpty()),
-            "startedAt",
-            nowAsText());
+            "user", System.getProperty("user.name", ""),
+            "tokenName", token.displayName(),
+            "entityId", Optional.of(token.entityId()).filter(id -> !id.isEmpty()),
+            "startedAt", nowAsText());
     result = Optional.of(RunResult.of(Status.UNFINISHED));
     hasApprovedPlan = true;
   }
@@ -115,27 +108,17 @@ public final class RunRecorder implements AutoCloseable {
     runners.add(runner);
   }
 
-  /**
-   * Returns whether this command has sent any write to Vault, for the current plan or an earlier
-   * one. If so, the command must not say that nothing was changed.
-   */
+  /** Includes earlier plans. After any write, the command must not say that nothing changed. */
   public boolean hasSentWrites() {
     return runners.stream().anyMatch(PlanRunner::hasSentWrites);
   }
 
-  /**
-   * Corrects an error message that says that nothing was changed, if an earlier plan of this
-   * command has already written to the cluster. The code that threw the error doesn't know about
-   * earlier plans.
-   */
+  /** The code that threw the error doesn't know that an earlier plan may have written. */
   public ExplainedException correctUnchangedClaim(ExplainedException error) {
     return hasSentWrites() ? NothingChangedClaim.correct(error) : error;
   }
 
-  /**
-   * Saves this JSON record next to the pause's backup file. This happens before the pause begins,
-   * so that the plan is on disk even if the process is killed.
-   */
+  /** Call this before the pause, so that the plan is on disk even if the process is killed. */
   void saveNextToBackup(Path backup) throws ExplainedException {
     savedFile = Optional.of(Path.of(backup.toString().replaceFirst("[.]snap$", ".json")));
     runMetadata.addProperty("backup", backup.toString());

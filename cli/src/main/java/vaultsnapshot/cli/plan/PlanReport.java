@@ -21,7 +21,6 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *     is known for certain
  * @param snapshots the snapshot to recover from, and for {@code undo} also the snapshot after the
  *     incident, unless that is the running cluster
- * @param excludedPaths the paths that the user has excluded
  * @param backupDecision whether the run backs up the cluster first; empty if it needs no backup, or
  *     for a saved plan
  */
@@ -70,7 +69,6 @@ public record PlanReport(
 
   /** Whether a run that replaces data backs up the cluster, or why it doesn't. */
   public enum BackupDecision {
-    /** The run will take a backup before its first write. */
     WILL_BE_TAKEN,
     /** The user passed {@code --no-backup}. */
     SKIPPED_BY_USER,
@@ -78,9 +76,7 @@ public record PlanReport(
     ONLY_IN_PAUSE,
     /** The token may not take a snapshot. */
     DENIED,
-    /** The token has a use limit. */
     TOKEN_HAS_USE_LIMIT,
-    /** The token couldn't be looked up. */
     TOKEN_LOOKUP_FAILED,
     /** The active node can't be reached from this machine. */
     NO_ACTIVE_NODE
@@ -97,10 +93,7 @@ public record PlanReport(
    * @param namespace the user's {@code VAULT_NAMESPACE}, to which displayed paths are relative
    */
   public record Cluster(String address, String id, String name, String namespace) {
-    /**
-     * Returns the {@code CLUSTER_NAME} in a snapshot's S3 key, but only if the snapshot has this
-     * cluster's ID.
-     */
+    /** Returns the {@code CLUSTER_NAME} in a snapshot's S3 key, if it has this cluster's ID. */
     public Optional<String> backupClusterNameOf(SnapshotWithFile storedSnapshot)
         throws IOException {
       return storedSnapshot.snapshot().clusterId().equals(Optional.of(id))
@@ -113,7 +106,6 @@ public record PlanReport(
 
   public record Downtime(long seconds, List<String> warnings) {}
 
-  /** Returns the report of the same run, with more paths listed as excluded. */
   public PlanReport excluding(Collection<FullPath> paths) {
     return copy(
         Stream.concat(excludedPaths.stream(), paths.stream()).distinct().sorted().toList(),

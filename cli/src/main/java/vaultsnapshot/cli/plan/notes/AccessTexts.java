@@ -25,12 +25,7 @@ public final class AccessTexts {
 
   private AccessTexts() {}
 
-  /**
-   * Returns lines that say how many roles, users, entities and groups have a changed policy, and
-   * which AppRole secret IDs become valid again.
-   *
-   * @param listsAll whether to list every secret ID instead of only the first few
-   */
+  /** Says who has a changed policy, and which AppRole secret IDs become valid again. */
   public static List<String> describe(FullPath path, AccessChange accessChange, boolean listsAll) {
     return describe(path, accessChange, listsAll, OutputMode.COMPLETE);
   }
@@ -38,10 +33,7 @@ public final class AccessTexts {
   public static List<String> describe(
       FullPath path, AccessChange accessChange, boolean listsAll, OutputMode outputMode) {
     List<String> lines = new ArrayList<>();
-    accessChange
-        .attachments()
-        .map(attachments -> describe(attachments, outputMode))
-        .ifPresent(lines::add);
+    accessChange.attachments().ifPresent(each -> lines.add(describe(each, outputMode)));
     List<String> secretIds =
         accessChange.secretIds().stream().map(secretId -> describe(secretId, path)).toList();
     lines.addAll(listsAll ? secretIds : new ListLimit(MAX_LISTED_SECRET_IDS).shorten(secretIds));
@@ -89,10 +81,6 @@ public final class AccessTexts {
                 : ", metadata " + SafeText.quote(secretId.metadata()));
   }
 
-  /**
-   * Returns advice on how to destroy the AppRole secret IDs that the changes made valid again, or
-   * nothing if there are none.
-   */
   public static Optional<String> destroySecretIdsAdvice(
       Collection<AccessChange> changes, String namespace) {
     List<String> roles =

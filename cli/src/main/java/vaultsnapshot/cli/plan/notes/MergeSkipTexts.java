@@ -142,10 +142,7 @@ public final class MergeSkipTexts {
     };
   }
 
-  /**
-   * Returns advice for each conflict among the reasons why one path is skipped: how to revert the
-   * item anyway, and how to exclude it.
-   */
+  /** For each conflict of a skipped path, says how to revert it anyway, and how to exclude it. */
   public static List<String> remedies(List<NoteRenderer> reasonRenderers) {
     return remedies(reasonRenderers, OutputMode.COMPLETE);
   }
@@ -261,10 +258,7 @@ public final class MergeSkipTexts {
         + renderer.suggestions().undoUpToNowAdvice(renderer.itemsSharingMessage());
   }
 
-  /**
-   * Returns a shell command that adds a member to an identity group. The command reads the current
-   * members first, because Vault's API replaces the whole member list.
-   */
+  /** The command reads the current members first, because Vault's API replaces the whole list. */
   private static String addMemberCommand(NoteRenderer renderer) {
     FullPath member = renderer.note().lastPath();
     return "\n  "

@@ -24,9 +24,9 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 
 /**
- * Renders a note of a plan, which has only a code, paths and values, as a message. Also has helpers
- * for building such messages, which quote the note's paths and values for the terminal, or suggest
- * a command.
+ * Renders a note of a plan, which has only a code, paths and values, as a message. It also has the
+ * helpers for such messages. Each {@code ...Advice} method returns the end of a sentence, such as
+ * "run: ...". The <em>referenced</em> paths are the note's own, such as a missing mount.
  *
  * @param item the path under which the note is listed
  * @param itemsSharingMessage the paths of all items that share this message, so that one suggested
@@ -63,11 +63,7 @@ public record NoteRenderer(
     };
   }
 
-  /**
-   * Returns the message to show in an item's row of the plan. For an item that keeps its current
-   * credentials, this omits the suggested command, because the plan prints one command for all such
-   * items.
-   */
+  /** Leaves out the command for kept credentials, because the plan prints one for all items. */
   public String rowText() {
     if (note.is(SideEffect.ONLY_FIELDS)) {
       // The row already lists the fields that change.
@@ -76,35 +72,21 @@ public record NoteRenderer(
     return note.keepsCredentials() ? "keeps its current " + unquotedValues() : text();
   }
 
-  /**
-   * Returns the end of a sentence of advice, such as "run: ...", that says how to recover the items
-   * under which the note is listed.
-   */
   String recoverAdvice(Flag... flags) {
     return suggestions.recoverItemsAdvice(itemsSharingMessage, flags);
   }
 
-  /**
-   * Returns the end of a sentence of advice that says how to recover the other paths that the note
-   * refers to, such as a missing mount.
-   */
   String recoverReferencedAdvice(Flag... flags) {
     return suggestions.recoverAdvice(
         command -> command.recoverSnapshotPaths(note.paths(), flags), flags);
   }
 
-  /**
-   * Returns the end of a sentence of advice that says how to recover the paths that the note refers
-   * to, in addition to the paths that the user requested.
-   */
+  /** Says how to recover the referenced paths in addition to the requested ones. */
   String includeReferencedAdvice() {
     return suggestions.recoverAdvice(command -> command.including(note.paths()));
   }
 
-  /**
-   * Returns the end of a sentence of advice that says how to recover a transit key under its name
-   * plus {@code suffix}.
-   */
+  /** Says how to recover a transit key under its name plus {@code suffix}. */
   String copyKeyAdvice(String suffix) {
     return suggestions.hasOtherTargetPath()
         ? "choose a new name with --to."
@@ -147,7 +129,6 @@ public record NoteRenderer(
     return SafeText.quoteAndJoin(note.values());
   }
 
-  /** Returns the values of a note that lists an item's fields. */
   String quotedFieldNames() {
     return SafeText.quoteAndJoin(
         note.values().stream().map(ApiFields::apiNameOfPlanField).toList());
@@ -183,11 +164,7 @@ public record NoteRenderer(
             "write", "%s\"$(%s)\" %s".formatted(idPathPrefix, readIdCommand, nameArgument));
   }
 
-  /**
-   * Returns the note's values, separated by commas and without shell quoting. Use this only for
-   * values that can't come from the cluster, such as the names of credential fields that the CLI
-   * defines.
-   */
+  /** Only for values that can't come from the cluster, such as field names that the CLI defines. */
   String unquotedValues() {
     return Printable.escapeLine(String.join(", ", note.values()));
   }

@@ -7,7 +7,6 @@ import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
 import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.cli.terminal.OutputMode;
 import vaultsnapshot.cli.terminal.TextKind;
-import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.plan.Note;
@@ -31,6 +30,8 @@ public final class NoticeTexts {
   private NoticeTexts() {}
 
   static String message(PlanNotice code, NoteRenderer renderer) {
+    Note note = renderer.note();
+    Suggestions suggestions = renderer.suggestions();
     return switch (code) {
       case WIDER_THAN_REQUESTED ->
           WIDER_PERIOD_WARNING
@@ -39,12 +40,11 @@ public final class NoticeTexts {
           "This plan reverts an earlier run. It keeps what that run created, and passwords that were set since.";
       case CREATED_ACCESS_MAY_WIDEN ->
           "Warning: This revert changes access, but keeps what the earlier run created: %s. Users can gain access that they never had. After it succeeds, see docs/recover/revert.md#finish-by-hand"
-              .formatted(abbreviatedPaths(renderer));
+              .formatted(renderer.abbreviatedPaths());
       case SERVER_UPGRADED ->
           "The server was upgraded from %s to %s in this period, so the plan may list changes that the upgrade itself made. Use --exclude to keep those changes."
               .formatted(
-                  Printable.escapeLine(renderer.note().valueAt(0)),
-                  Printable.escapeLine(renderer.note().lastValue()));
+                  Printable.escapeLine(note.valueAt(0)), Printable.escapeLine(note.lastValue()));
 
       case UNPROVEN_CLUSTER_ID ->
           "Warning: The snapshot claims this cluster's ID, but has none of this cluster's keys. Unless a restore replaced those keys, the snapshot is forged, so don't apply this plan.";
@@ -53,19 +53,15 @@ public final class NoticeTexts {
           "This plan recovers an outdated copy of %s. A later snapshot has a more recent copy. To use that copy, skip the path now with --exclude, then %s"
               .formatted(
                   renderer.quotedPaths(),
-                  renderer
-                      .suggestions()
-                      .undoAdvice(
-                          renderer.note().paths(),
-                          command ->
-                              command.withPeriod(
-                                  renderer.note().valueAt(0), command.toArgument())));
+                  suggestions.undoAdvice(
+                      note.paths(),
+                      command -> command.withPeriod(note.valueAt(0), command.toArgument())));
       case OUTDATED_ITEMS ->
           "Warning: This plan recreates %s with older values than a plan that you skipped. To get the newer values, exclude those paths here, and then %s"
-              .formatted(abbreviatedPaths(renderer), skippedPlanAdvice(renderer));
+              .formatted(renderer.abbreviatedPaths(), skippedPlanAdvice(renderer));
       case ITEMS_LEFT_BEHIND ->
           "Warning: Unlike a plan that you skipped, this plan doesn't recreate %s. To recover that too, %s"
-              .formatted(abbreviatedPaths(renderer), skippedPlanAdvice(renderer));
+              .formatted(renderer.abbreviatedPaths(), skippedPlanAdvice(renderer));
       case OVERWRITE_ASSUMED -> OVERWRITE_WARNING;
       case VERSION_CHOSEN_BY_DATE ->
           "Version %s is from Vault's history. It was chosen by date, and nothing was compared with the snapshot. Answer n to do that, which needs the keys."
@@ -74,7 +70,7 @@ public final class NoticeTexts {
           "The entities, groups and CAs that this plan recreates get new IDs. Policies, MFA enforcements and OIDC assignments that use the old IDs won't apply to them.";
       case EXACT_KEEPS_IDS ->
           "To keep the original IDs, which needs brief downtime and an administrator's token, "
-              + renderer.suggestions().addOptionAdvice(Flag.EXACT);
+              + suggestions.addOptionAdvice(Flag.EXACT);
       case ENABLES_ENGINE ->
           "No secrets engine was found at %s, so this plan enables one. That is equivalent to:%s"
               .formatted(renderer.quotedPaths(), "\n  " + renderer.unquotedValues());
@@ -82,7 +78,7 @@ public final class NoticeTexts {
           "The mount has moved to %s since the snapshot. This plan uses that path, so clients that still read the old path won't get these items."
               .formatted(renderer.quotedPaths());
       case DIFFERENT_ENGINE ->
-          renderer.suggestions().isOtherCluster()
+          suggestions.isOtherCluster()
               ? "This plan writes the items to this cluster's own engine at %s."
                   .formatted(renderer.quotedPaths())
               : "The original secrets engine at %s has been replaced by a new one (or moved where your token can't see it). This plan writes the items to the new engine."
@@ -94,10 +90,8 @@ public final class NoticeTexts {
           "%s was KV v1, but is KV v2 now, which has different API paths. Vault can't downgrade a mount. If your clients need v1, recover a copy, and swap the mounts with 'vault secrets move'. The copy lacks later writes. To create it, %s"
               .formatted(
                   renderer.quotedReferencedPath(),
-                  renderer
-                      .suggestions()
-                      .recoverMountElsewhereAdvice(
-                          renderer.referencedPath(), renderer.note().lastPath()));
+                  suggestions.recoverMountElsewhereAdvice(
+                      renderer.referencedPath(), note.lastPath()));
       case WITHOUT_KV_HISTORY ->
           partialRecoveryMessage("older versions and soft-deleted secrets", renderer);
       case WITHOUT_PKI_HISTORY ->
@@ -107,18 +101,17 @@ public final class NoticeTexts {
       case WITHOUT_WRAPPING_KEY ->
           partialRecoveryMessage("its wrapping key for key imports (BYOK)", renderer);
       case WHOLE_MOUNTS ->
-          !renderer.note().values().isEmpty()
+          !note.values().isEmpty()
               ? REMOVED_ROLES_WARNING
               : WHOLE_MOUNTS_WARNING
                   + "\nEach gets exactly the contents that it had in the snapshot, so revoke those users, secret IDs and certificates again. Its tokens aren't recovered.";
       case DATABASE_PASSWORDS ->
           "If a database's root password has changed since the snapshot, Vault will have the old one: afterwards, write the current password to MOUNT/config/NAME. Static role passwords will be rotated.";
       case ADDED_SINCE, ISSUED_SINCE ->
-          summarizeKeptItems(renderer.suggestions(), List.of(renderer.note()), OutputMode.COMPLETE)
-              .orElse("");
+          summarizeKeptItems(suggestions, List.of(note), OutputMode.COMPLETE).orElse("");
       case CREDENTIALS_CHANGED_SINCE ->
           "These items keep their current passwords or keys, which differ from those in the snapshot that you reverted to: "
-              + abbreviatedPaths(renderer);
+              + renderer.abbreviatedPaths();
       case TOKENS_REVOKED ->
           "%s disappeared, counting logouts and backups. 'undo' can't revive tokens."
               .formatted(renderer.countWithNoun(0, "unexpired token"));
@@ -130,7 +123,7 @@ public final class NoticeTexts {
               .formatted(renderer.quotedPaths(), renderer.includeReferencedAdvice());
       case RESTRICTIONS_MISSING ->
           "Warning: This plan recreates users or AppRoles without their entities, which were disabled or had a deny rule: %s. Recover those entities too, or the restrictions no longer apply."
-              .formatted(abbreviatedPaths(renderer));
+              .formatted(renderer.abbreviatedPaths());
       case AFFECTS_OWN_TOKEN ->
           "Warning: These changes could take access away from your own token: %s. The CLI can't tell which policy you depend on, so you could be locked out before the command finishes. To be safe, use a token with a POLICY that allows these writes, and that this plan doesn't change. An administrator with 'sudo' on auth/token/create can create it with 'vault token create -orphan -policy=POLICY -ttl=1h'."
               .formatted(renderer.quotedPaths());
@@ -144,10 +137,7 @@ public final class NoticeTexts {
     };
   }
 
-  /**
-   * Returns a one-line version of a general caveat, for a plan that is shortened to fit the screen.
-   * Returns nothing if the notice has no short version.
-   */
+  /** Returns a notice's one-line version, if it has one, for a plan that must fit the screen. */
   public static Optional<String> briefMessage(Note notice) {
     return Optional.ofNullable(
         switch (notice.code()) {
@@ -210,12 +200,8 @@ public final class NoticeTexts {
     if (addedItemsNotice.isPresent()) {
       steps.add(reviewItemsAdvice(suggestions));
     }
-    return Optional.of(
-        "%s After an attack, %s%s"
-            .formatted(
-                keptSummary,
-                String.join(", and ", steps),
-                addedItemsNotice.isPresent() ? "" : "."));
+    String end = addedItemsNotice.isPresent() ? "" : ".";
+    return Optional.of(keptSummary + " After an attack, " + String.join(", and ", steps) + end);
   }
 
   /** Returns the advice that a compact result leaves to the details of an undo's plan. */
@@ -225,21 +211,14 @@ public final class NoticeTexts {
   }
 
   private static String reviewItemsAdvice(Suggestions suggestions) {
+    String from = suggestions.snapshotArgument();
     return "review the items:"
-        + suggestions
-            .commandRenderer()
-            .diffLine(suggestions.snapshotArgument(), Optional.empty(), List.of());
-  }
-
-  private static String abbreviatedPaths(NoteRenderer renderer) {
-    return InputProblems.joinFirstTen(
-        renderer.note().paths().stream().map(renderer.suggestions()::quotedPath).toList(), ", ");
+        + suggestions.commandRenderer().diffLine(from, Optional.empty(), List.of());
   }
 
   private static String skippedPlanAdvice(NoteRenderer renderer) {
-    return renderer
-        .suggestions()
-        .recoverFromSnapshotAdvice(renderer.note().valueAt(0), renderer.note().paths());
+    Note note = renderer.note();
+    return renderer.suggestions().recoverFromSnapshotAdvice(note.valueAt(0), note.paths());
   }
 
   private static String partialRecoveryMessage(String lostParts, NoteRenderer renderer) {

@@ -1,13 +1,17 @@
 package vaultsnapshot.cli.plan.notes;
 
 import java.text.Normalizer;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand;
 import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
+import vaultsnapshot.cli.plan.suggest.Suggestions;
 import vaultsnapshot.recovery.cluster.PluginCatalog;
 import vaultsnapshot.recovery.compare.IdOwner;
 import vaultsnapshot.recovery.plan.ItemProblem;
+import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.NoteValues.RetainedVersionValues;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.IdentityPath;
@@ -24,8 +28,10 @@ final class ProblemTexts {
   private ProblemTexts() {}
 
   static String message(ItemProblem code, NoteRenderer renderer) {
+    Note note = renderer.note();
+    Suggestions suggestions = renderer.suggestions();
     return switch (code) {
-      case ERROR -> renderer.note().valueAt(0);
+      case ERROR -> note.valueAt(0);
       case NOT_IN_SNAPSHOT -> "%s isn't in this snapshot.".formatted(renderer.quotedItemPath());
       case PATH_SYNTAX ->
           PathCorrections.hasWildcard(renderer.item().text())
@@ -38,18 +44,16 @@ final class ProblemTexts {
           "The snapshot has: %s%s%s"
               .formatted(
                   renderer.quotedPaths(),
-                  renderer.note().number(0) == 0
-                      ? ""
-                      : ", and " + renderer.quotedValues() + " more",
-                  renderer.note().paths().stream()
+                  note.number(0) == 0 ? "" : ", and " + renderer.quotedValues() + " more",
+                  note.paths().stream()
                           .anyMatch(path -> differsOnlyInNormalization(path, renderer.item()))
                       ? ". The accents in the path that you entered are encoded differently, so copy the path from this message."
                       : "");
       case SAME_NAME_ELSEWHERE ->
           "Did you mean %s?"
               .formatted(
-                  renderer.note().paths().stream()
-                      .map(renderer.suggestions()::quotedPath)
+                  note.paths().stream()
+                      .map(suggestions::quotedPath)
                       .collect(Collectors.joining(" or ")));
       case PART_OF_ITEM ->
           "%s can only be recovered as part of %s. Use that path."
@@ -62,7 +66,7 @@ final class ProblemTexts {
           "%s has %s, all deleted before the snapshot was taken. Choose an earlier snapshot."
               .formatted(renderer.quotedItemPath(), renderer.countWithNoun(0, "secret"));
       case IS_NAMESPACE ->
-          renderer.note().paths().isEmpty()
+          note.paths().isEmpty()
               ? "This is a namespace. Specify the mounts or items in it."
               : "This namespace doesn't exist, or your token can't use it. "
                   + DELETED_NAMESPACE_ADVICE
@@ -77,7 +81,7 @@ final class ProblemTexts {
           "Nothing under this path can be recovered on its own. Use 'recover --whole' for the entire mount, or 'restore' for the entire cluster.";
       case SSH_CA_IS_ISSUER ->
           "OpenBao stores this CA as an issuer, so 'recover' can't select it by this path. To revert the change to the CA, "
-              + renderer.suggestions().interactiveUndoAdvice(renderer.referencedPath());
+              + suggestions.interactiveUndoAdvice(renderer.referencedPath());
       case NEEDS_OVERWRITE ->
           "The current value differs from the snapshot. To replace it, "
               + renderer.recoverAdvice(Flag.OVERWRITE);
@@ -98,7 +102,7 @@ final class ProblemTexts {
                       "kv undelete -versions=" + renderer.quotedValue(0),
                       renderer.quotedItemPath()));
       case LIVE_VERSION_MISSING ->
-          renderer.note().paths().contains(renderer.item())
+          note.paths().contains(renderer.item())
               ? "Vault has no secret at this path. Check the path. If the secret was deleted, omit --live-version to recover it from a snapshot."
               : "Vault doesn't have version %s of this secret, or it is destroyed. To list the versions, run:%s"
                   .formatted(
@@ -108,7 +112,7 @@ final class ProblemTexts {
           "Nothing is mounted at %s. To recover the mount too, %s"
               .formatted(renderer.quotedPaths(), renderer.includeReferencedAdvice());
       case MOUNT_REPLACED ->
-          renderer.suggestions().isOtherCluster()
+          suggestions.isOtherCluster()
               ? "This item can only be recovered in the cluster that took the snapshot. Check VAULT_ADDR."
               : "This item can't be recovered on its own, because its original mount isn't in this cluster. A new mount at the same path won't work, since it has different internal keys. To recover the entire mount instead, "
                   + renderer.recoverReferencedAdvice(Flag.WHOLE);
@@ -144,7 +148,7 @@ final class ProblemTexts {
               .formatted(
                   renderer.quotedValues(),
                   renderer.isUndo()
-                      ? renderer.suggestions().addOptionAdvice(Flag.EXACT)
+                      ? suggestions.addOptionAdvice(Flag.EXACT)
                       : renderer.recoverAdvice(Flag.EXACT, Flag.OVERWRITE));
       case DIFFERENT_KEY -> keyConflictMessage(renderer);
       case KEY_TRIMMED ->
@@ -154,7 +158,7 @@ final class ProblemTexts {
           "The change to %s isn't reverted, because the old settings may not work with the current password or key. To revert both the settings and the password or key, %s"
               .formatted(
                   renderer.quotedValues(),
-                  renderer.suggestions().oldCredentialsAdvice(renderer.itemsSharingMessage()));
+                  suggestions.oldCredentialsAdvice(renderer.itemsSharingMessage()));
       case ROLE_ID_TAKEN ->
           "This role's original role_id now belongs to another role. Give that role a new role_id, then retry.";
       case LIBRARY_ACCOUNT_TAKEN ->
@@ -177,7 +181,7 @@ final class ProblemTexts {
           "The original was deleted, and a different entity or group now has its name. To keep both, rename the new one"
               + renderer.renameIdentityAdvice()
               + "\nThen "
-              + renderer.suggestions().retryAdvice()
+              + suggestions.retryAdvice()
               + "\nTo replace the new one with the original, "
               + renderer.recoverAdvice(Flag.EXACT, Flag.OVERWRITE);
       case ENTITY_MISSING ->
@@ -199,8 +203,7 @@ final class ProblemTexts {
           "Recovery would change this item's ID back to the original, and break the references to it in %s. If the snapshot has those items, recover them in the same command. Otherwise, remove those references first.%s"
               .formatted(
                   renderer.quotedPaths(),
-                  isGroup(renderer.item())
-                          && renderer.note().paths().stream().anyMatch(ProblemTexts::isGroup)
+                  isGroup(renderer.item()) && note.paths().stream().anyMatch(ProblemTexts::isGroup)
                       ? " A subgroup that leaves this group also loses this group's deny rules, which can open access."
                       : "");
       case TOKEN_LOSES_ENTITY ->
@@ -239,17 +242,14 @@ final class ProblemTexts {
       case DELETE_AND_RETRY ->
           "This run couldn't finish creating the item, and a second run would skip an incomplete one. Delete the item if it exists, then run 'recover' again:"
               + renderer.vaultCommand("delete", renderer.quotedPaths())
-              + renderer
-                  .suggestions()
-                  .renderDerivedCommand(SuggestedCommand::withAddedFlags)
-                  .orElse("");
+              + suggestions.renderDerivedCommand(SuggestedCommand::withAddedFlags).orElse("");
       case UNDELETE_MANUALLY ->
           "Run 'undo' again first. Only if that succeeds and the version is still scheduled for deletion, cancel the deletion with:"
               + renderer.vaultCommand(
                   "write",
                   renderer.quotedPaths()
                       + " versions="
-                      + SafeText.quote(String.join(",", renderer.note().values())));
+                      + SafeText.quote(String.join(",", note.values())));
       case RETRY_WITH_OVERWRITE ->
           "If a second run skips this path, " + renderer.recoverAdvice(Flag.OVERWRITE);
       case CHANGED_SINCE_SAVED -> "no longer matches the saved plan";
@@ -304,17 +304,13 @@ final class ProblemTexts {
               ? renderer.recoverReferencedAdvice(idPreservingFlag)
               : renderer.recoverReferencedAdvice(idPreservingFlag, Flag.OVERWRITE));
     }
-    return advice
-        + renderer
-            .suggestions()
-            .recoverAdvice(
-                command ->
-                    command
-                        .recoverItems(
-                            renderer.itemsSharingMessage(), idPreservingFlag, Flag.OVERWRITE)
-                        .flatMap(itemsCommand -> itemsCommand.including(renderer.note().paths())),
-                idPreservingFlag,
-                Flag.OVERWRITE);
+    Flag[] flags = {idPreservingFlag, Flag.OVERWRITE};
+    Function<SuggestedCommand, Optional<SuggestedCommand>> recoverBoth =
+        command ->
+            command
+                .recoverItems(renderer.itemsSharingMessage(), flags)
+                .flatMap(itemsCommand -> itemsCommand.including(renderer.note().paths()));
+    return advice + renderer.suggestions().recoverAdvice(recoverBoth, flags);
   }
 
   private static String retainedVersionAdvice(NoteRenderer renderer) {

@@ -14,15 +14,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import vaultsnapshot.cli.plan.policy.PolicyFormatter.Rule;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Layout.Colour;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.core.text.Printable;
 
-/**
- * Compares two versions of a Vault policy: rule by rule for text output, and line by line for JSON
- * output.
- */
+/** Compares two versions of a policy: rule by rule for text, and line by line for JSON. */
 public final class PolicyDiff {
   private static final int CONTEXT_LINES = 2;
 
@@ -39,31 +37,27 @@ public final class PolicyDiff {
 
   private PolicyDiff() {}
 
-  /**
-   * Returns a line-by-line diff, whose lines start with {@code "- "}, {@code "+ "}, or two spaces
-   * for context.
-   */
+  /** Each line of the result starts with {@code "- "}, {@code "+ "}, or two spaces for context. */
   public static List<String> diffLines(String oldPolicy, String newPolicy) {
-    List<String> oldEntries = oldPolicy.lines().toList();
-    List<String> newEntries = newPolicy.lines().toList();
+    List<String> oldLines = oldPolicy.lines().toList();
+    List<String> newLines = newPolicy.lines().toList();
     List<String> diff = new ArrayList<>();
-    if (oldEntries.equals(newEntries)) {
+    if (oldLines.equals(newLines)) {
       return oldPolicy.equals(newPolicy) ? List.of() : List.of("  (only line endings differ)");
     }
-    if (oldEntries.size() + newEntries.size() > MAX_LINES) {
-      addWithMarker(diff, "- ", oldEntries);
-      addWithMarker(diff, "+ ", newEntries);
+    if (oldLines.size() + newLines.size() > MAX_LINES) {
+      addWithMarker(diff, "- ", oldLines);
+      addWithMarker(diff, "+ ", newLines);
       return diff;
     }
     int nextOldIndex = 0;
-    for (AbstractDelta<String> delta :
-        DiffUtils.diff(oldEntries, newEntries, new MyersDiffWithLinearSpace<>()).getDeltas()) {
-      addWithMarker(diff, "  ", oldEntries.subList(nextOldIndex, delta.getSource().getPosition()));
+    for (AbstractDelta<String> delta : deltas(oldLines, newLines)) {
+      addWithMarker(diff, "  ", oldLines.subList(nextOldIndex, delta.getSource().getPosition()));
       addWithMarker(diff, "- ", delta.getSource().getLines());
       addWithMarker(diff, "+ ", delta.getTarget().getLines());
       nextOldIndex = delta.getSource().getPosition() + delta.getSource().size();
     }
-    addWithMarker(diff, "  ", oldEntries.subList(nextOldIndex, oldEntries.size()));
+    addWithMarker(diff, "  ", oldLines.subList(nextOldIndex, oldLines.size()));
     return withoutDistantLines(sortRemovalsFirst(diff));
   }
 
@@ -72,21 +66,16 @@ public final class PolicyDiff {
    * line-by-line diff if a policy can't be split into rules.
    */
   static List<String> diffRules(String oldPolicy, String newPolicy) {
-    Optional<List<PolicyFormatter.Rule>> oldEntries = PolicyFormatter.splitIntoRules(oldPolicy);
-    Optional<List<PolicyFormatter.Rule>> newEntries = PolicyFormatter.splitIntoRules(newPolicy);
-    if (oldEntries.isEmpty()
-        || newEntries.isEmpty()
-        || oldEntries.get().size() + newEntries.get().size() > MAX_LINES) {
+    Optional<List<Rule>> oldRules = PolicyFormatter.splitIntoRules(oldPolicy);
+    Optional<List<Rule>> newRules = PolicyFormatter.splitIntoRules(newPolicy);
+    if (oldRules.isEmpty()
+        || newRules.isEmpty()
+        || oldRules.get().size() + newRules.get().size() > MAX_LINES) {
       return diffLines(oldPolicy, newPolicy);
     }
     List<String> removedRules = new ArrayList<>();
     List<String> addedRules = new ArrayList<>();
-    for (AbstractDelta<String> delta :
-        DiffUtils.diff(
-                linesOf(oldEntries.get()),
-                linesOf(newEntries.get()),
-                new MyersDiffWithLinearSpace<>())
-            .getDeltas()) {
+    for (AbstractDelta<String> delta : deltas(linesOf(oldRules.get()), linesOf(newRules.get()))) {
       removedRules.addAll(delta.getSource().getLines());
       addedRules.addAll(delta.getTarget().getLines());
     }
@@ -94,13 +83,17 @@ public final class PolicyDiff {
     if (ruleDiff.isEmpty()) {
       return oldPolicy.equals(newPolicy) ? List.of() : List.of("  (only whitespace differs)");
     }
-    if (isReformatted(oldEntries.get(), newEntries.get())) {
+    if (isReformatted(oldRules.get(), newRules.get())) {
       ruleDiff.add("  (whitespace differs too)");
     }
     return ruleDiff;
   }
 
-  private static List<String> linesOf(List<PolicyFormatter.Rule> rules) {
+  private static List<AbstractDelta<String>> deltas(List<String> before, List<String> after) {
+    return DiffUtils.diff(before, after, new MyersDiffWithLinearSpace<>()).getDeltas();
+  }
+
+  private static List<String> linesOf(List<Rule> rules) {
     return rules.stream().map(rule -> Printable.escapeLine(rule.line())).toList();
   }
 
@@ -108,14 +101,12 @@ public final class PolicyDiff {
    * Returns whether the two policies also differ in whitespace: either an unchanged rule is laid
    * out differently, or their first indented lines have different indentation.
    */
-  private static boolean isReformatted(
-      List<PolicyFormatter.Rule> oldEntries, List<PolicyFormatter.Rule> newEntries) {
-    Set<String> lines =
-        oldEntries.stream().map(PolicyFormatter.Rule::line).collect(Collectors.toSet());
-    Set<PolicyFormatter.Rule> oldRuleSet = Set.copyOf(oldEntries);
-    return newEntries.stream()
+  private static boolean isReformatted(List<Rule> oldRules, List<Rule> newRules) {
+    Set<String> lines = oldRules.stream().map(Rule::line).collect(Collectors.toSet());
+    Set<Rule> oldRuleSet = Set.copyOf(oldRules);
+    return newRules.stream()
             .anyMatch(rule -> lines.contains(rule.line()) && !oldRuleSet.contains(rule))
-        || Stream.of(oldEntries, newEntries)
+        || Stream.of(oldRules, newRules)
                 .flatMap(rules ->
                     rules.stream()
                         .flatMap(rule -> INDENT.matcher(rule.source()).results())
@@ -130,9 +121,7 @@ public final class PolicyDiff {
     lines.forEach(line -> diff.add(marker + Printable.escapeLine(line.replace("\t", "  "))));
   }
 
-  /**
-   * Sorts each block of changed lines in place, so that its removed lines precede its added ones.
-   */
+  /** Sorts each run of changed lines in place. */
   private static List<String> sortRemovalsFirst(List<String> lines) {
     int start = 0;
     for (int end = 0; end <= lines.size(); end++) {

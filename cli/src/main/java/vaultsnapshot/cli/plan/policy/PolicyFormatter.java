@@ -18,12 +18,7 @@ final class PolicyFormatter {
 
   private static final Pattern PATH = Pattern.compile("(?:\\w+ )?\"(?:\\\\.|[^\"\\\\])*+\"");
 
-  /**
-   * One rule or comment of a policy.
-   *
-   * @param line the rule, reformatted as a single line
-   * @param source the rule's text in the original policy
-   */
+  /** A rule, comment or brace, reformatted as one {@code line}, and its original text. */
   record Rule(String line, String source) {}
 
   private final List<Rule> rules = new ArrayList<>();
@@ -50,8 +45,7 @@ final class PolicyFormatter {
   }
 
   private Optional<List<Rule>> split() {
-    // In a JSON policy, the rules are two levels deep: inside the top-level object and its "path"
-    // object.
+    // In a JSON policy, the rules are inside the top-level object and its "path" object.
     int ruleDepth = policy.stripLeading().startsWith("{") ? 2 : 0;
     int depth = 0;
     String previousToken = "";

@@ -39,11 +39,7 @@ final class RulePairs {
 
   private RulePairs() {}
 
-  /**
-   * Returns diff lines for removed and added rules, as formatted by {@link PolicyFormatter}. Each
-   * removed rule ({@code "- "}) is followed by the added rule ({@code "+ "}) for the same path, if
-   * there is one.
-   */
+  /** Lists each removed rule, followed by the added rule for the same path if there is one. */
   static List<String> pairedDiffLines(List<String> removedRules, List<String> addedRules) {
     Map<String, Deque<Integer>> addedIndexesByPath = new HashMap<>();
     for (int i = 0; i < addedRules.size(); i++) {
@@ -66,10 +62,10 @@ final class RulePairs {
         lines.add("- " + oldRule);
       }
     }
-    for (int i = pairedIndexes.nextClearBit(0);
-        i < addedRules.size();
-        i = pairedIndexes.nextClearBit(i + 1)) {
-      lines.add("+ " + addedRules.get(i));
+    for (int i = 0; i < addedRules.size(); i++) {
+      if (!pairedIndexes.get(i)) {
+        lines.add("+ " + addedRules.get(i));
+      }
     }
     return lines;
   }

@@ -12,10 +12,7 @@ import vaultsnapshot.core.errors.Failures;
 public final class JsonFile {
   private JsonFile() {}
 
-  /**
-   * Writes the document, replacing the file atomically so that a full disk can't leave half a
-   * document.
-   */
+  /** Replaces the file atomically, so that a full disk can't leave half a document. */
   public static void write(Path file, JsonObject document) throws ExplainedException {
     try {
       Path tempFile =

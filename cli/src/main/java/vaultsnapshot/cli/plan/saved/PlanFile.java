@@ -67,12 +67,7 @@ public record PlanFile(
     }
   }
 
-  /**
-   * Reads and validates a file.
-   *
-   * @param errorPrefix the option or command, such as {@code --plan}, that begins the error message
-   *     if the file is invalid
-   */
+  /** Reads and validates a file. An error starts with {@code errorPrefix}, such as "--plan". */
   public static PlanFile read(Path file, String errorPrefix) throws InvalidInputException {
     JsonObject json = readJson(file, errorPrefix);
     Optional<Long> version = Json.wholeNumber(json, "formatVersion");
@@ -171,10 +166,7 @@ public record PlanFile(
     };
   }
 
-  /**
-   * Returns the command's arguments that a saved plan stores, parsed in the same way as for {@code
-   * --plan}. Returns nothing if the file isn't a saved plan.
-   */
+  /** Parses a saved plan's arguments as {@code --plan} does. A run's record has none. */
   public <T extends Record> Optional<T> parseRequest(Class<T> type, String errorPrefix)
       throws InvalidInputException {
     return parseOrRefuse(
@@ -189,10 +181,7 @@ public record PlanFile(
     return lines;
   }
 
-  /**
-   * Returns an overview that fits on one screen: the lines in {@code leadingLines}, followed by the
-   * plan, shortened as at the approval prompt, and any result.
-   */
+  /** Fits the plan on one screen, shortened as at the approval prompt. */
   public List<Line> renderOverview(List<Line> leadingLines, Layout layout, Instant now) {
     List<Line> lines = new ArrayList<>(leadingLines);
     lines.addAll(savedByLines(layout, now));
@@ -207,19 +196,13 @@ public record PlanFile(
   }
 
   private List<Line> savedByLines(Layout layout, Instant now) {
-    List<Line> lines = new ArrayList<>();
-    savedOrStartedAt.ifPresent(instant ->
-        lines.addAll(
-            Line.wrap(
-                "",
-                "%s %s%s"
-                    .formatted(
-                        result.isPresent() ? "Started: " : "Saved:   ",
-                        PlanTimes.formatWithAge(instant, now),
-                        user.map(name -> ", by " + SafeText.quote(name)).orElse("")),
-                Layout.Colour.NONE,
-                layout)));
-    return lines;
+    if (savedOrStartedAt.isEmpty()) {
+      return List.of();
+    }
+    String label = result.isPresent() ? "Started: " : "Saved:   ";
+    String time = PlanTimes.formatWithAge(savedOrStartedAt.get(), now);
+    String author = user.map(name -> ", by " + SafeText.quote(name)).orElse("");
+    return Line.wrap("", label + " " + time + author, Layout.Colour.NONE, layout);
   }
 
   private List<Line> resultLines(Layout layout, boolean listsAll) {
@@ -228,12 +211,9 @@ public record PlanFile(
       ResultRenderer renderer = new ResultRenderer(report, runResult, layout, listsAll);
       boolean wasKilled = runResult.equals(RunResult.of(RunResult.Status.UNFINISHED));
       lines.add(Line.EMPTY);
-      lines.add(
-          new Line(
-              "Result: "
-                  + RecordJson.jsonName(runResult.status())
-                  + (wasKilled ? ". Any part of the plan may have been written." : ""),
-              Layout.Colour.BOLD));
+      String status = RecordJson.jsonName(runResult.status());
+      String warning = wasKilled ? ". Any part of the plan may have been written." : "";
+      lines.add(new Line("Result: " + status + warning, Layout.Colour.BOLD));
       lines.addAll(renderer.summaryLines());
       lines.addAll(renderer.failureLines());
     });

@@ -86,11 +86,7 @@ public final class PlanReader {
 
   private PlanReader() {}
 
-  /**
-   * Parses the plan in a JSON document.
-   *
-   * @throws JsonParseException if a field is missing or invalid
-   */
+  /** Throws {@link JsonParseException} if a field is missing or invalid. */
   static Plan parsePlan(JsonObject json) {
     Document document = RecordJson.read(json, Document.class);
     return new Plan(

@@ -51,8 +51,7 @@ public record SavedPlan(
     JsonObject json = new PlanJson(report).planDocument();
     Iterator<PlannedChange> changes = report.plan().changes().iterator();
     for (JsonObject entry : Json.objects(json, "changes")) {
-      PlannedChange change = changes.next();
-      entry.addProperty("mac", macs.macOfChange(change));
+      entry.addProperty("mac", macs.macOfChange(changes.next()));
     }
     json.addProperty("excludedMac", macs.macOfExclusions(report.excludedPaths()));
     json.addProperty("savedBy", System.getProperty("user.name", ""));
@@ -130,13 +129,9 @@ public record SavedPlan(
             report.plan(),
             macs,
             Set.copyOf(report.excludedPaths()),
-            toFullPaths(Json.texts(request, "exclude")),
+            Json.texts(request, "exclude").stream().map(FullPath::new).collect(Collectors.toSet()),
             storedMacs.excludedMac()),
         request);
-  }
-
-  private static Set<FullPath> toFullPaths(List<String> texts) {
-    return texts.stream().map(FullPath::new).collect(Collectors.toSet());
   }
 
   public <T extends Record> T parseRequest(Class<T> type) throws InvalidInputException {
@@ -149,8 +144,7 @@ public record SavedPlan(
    * ID, so only the user's confirmation guards against applying the plan to a copy.
    */
   public void requireCluster(PlanReport.Cluster actual) throws InvalidInputException {
-    // If the cluster ID is unknown, compare the addresses instead. A Vault listener can be
-    // configured to hide the ID.
+    // A Vault listener can be configured to hide the ID, so the addresses are the fallback.
     if (!cluster.id().equals(actual.id())
         || (actual.id().isEmpty() && !cluster.address().equals(actual.address()))) {
       throw invalidFileError(

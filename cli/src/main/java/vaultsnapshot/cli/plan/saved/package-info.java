@@ -1,6 +1,4 @@
-/**
- * Writes and reads saved plans, and plans and results as JSON. Start reading at {@code SavedPlan}.
- */
+/** Saved plans, and plans and results as JSON. Start reading at {@code SavedPlan}. */
 @NullMarked
 package vaultsnapshot.cli.plan.saved;
 

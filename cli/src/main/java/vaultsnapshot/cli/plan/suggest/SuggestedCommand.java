@@ -15,10 +15,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  */
 public sealed interface SuggestedCommand extends CliCommand
     permits SuggestedRecover, SuggestedUndo {
-  /**
-   * The options without a value that a suggested {@code recover} can have. A suggested {@code undo}
-   * can have only {@code --exact}.
-   */
+  /** The options without a value. A suggested {@code undo} can have only {@code --exact}. */
   enum Flag {
     WHOLE,
     EXACT,
@@ -30,15 +27,11 @@ public sealed interface SuggestedCommand extends CliCommand
     }
   }
 
-  /**
-   * Returns the argument that selects the snapshot to recover from, which for {@code undo} is FROM.
-   */
+  /** Selects the snapshot to recover from, which for {@code undo} is FROM. */
   String snapshotArgument();
 
-  /** Returns the same command with more options. */
   Optional<SuggestedCommand> withAddedFlags(Flag... additions);
 
-  /** Returns the same command with more exclusions. */
   Optional<SuggestedCommand> excluding(List<FullPath> additions);
 
   /** Returns a {@code recover} command for only these paths, which are paths in the snapshot. */
@@ -60,8 +53,6 @@ public sealed interface SuggestedCommand extends CliCommand
     return recoverSnapshotPaths(missingPaths);
   }
 
-  /**
-   * Returns a {@code recover --to} command that copies one item from the snapshot to another path.
-   */
+  /** Returns a {@code recover --to} of one item. */
   Optional<SuggestedCommand> recoverTo(FullPath item, FullPath target);
 }

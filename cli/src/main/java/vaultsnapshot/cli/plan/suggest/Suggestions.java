@@ -14,9 +14,10 @@ import vaultsnapshot.cli.plan.suggest.SuggestedCommand.Flag;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * Builds the end of each sentence of advice in a plan, such as the part after "To replace it, ".
- * The sentence ends with a {@link SuggestedCommand} if one is known to work. Otherwise, it only
- * names the options and the snapshot.
+ * Builds the advice in a plan. Each {@code ...Advice} method returns the end of a sentence, such as
+ * the part after "To replace it, ". It has a {@link SuggestedCommand} if one is known to work, and
+ * otherwise only names the options and the snapshot. Each {@code ...Command} method returns a whole
+ * command, or nothing.
  *
  * @param snapshotArgument the argument that selects the snapshot to recover from
  * @param runningCommand the command that made the plan. It is empty when {@code show} prints the
@@ -79,7 +80,6 @@ public record Suggestions(
         .collect(Collectors.joining(" "));
   }
 
-  /** Derives a command from the running one, and renders it. */
   public Optional<String> renderDerivedCommand(
       Function<SuggestedCommand, Optional<SuggestedCommand>> derivation) {
     return runningCommand.flatMap(derivation).flatMap(commandRenderer::render);
@@ -95,7 +95,6 @@ public record Suggestions(
         .map(SuggestedRecover.class::cast);
   }
 
-  /** Returns whether the command chooses fields or a live version of a KV secret. */
   public boolean hasFieldsOrLiveVersion() {
     return asRecover()
         .filter(command -> command.secretChoice().hasFieldsOrLiveVersion())
@@ -119,10 +118,7 @@ public record Suggestions(
     return "--snapshot " + SafeText.quote(snapshotArgument);
   }
 
-  /**
-   * Returns the end of a sentence that advises repeating a {@code recover}. It names the snapshot,
-   * because the command as typed would start at another one after a search or a new backup.
-   */
+  /** Names the snapshot, because after a search or a new backup, a retry would select another. */
   public String retryAdvice() {
     return renderDerivedCommand(SuggestedCommand::withAddedFlags)
         .map("run:"::concat)
@@ -132,11 +128,7 @@ public record Suggestions(
                 + snapshotOption());
   }
 
-  /**
-   * Returns the end of a sentence that advises repeating the command with another option. If no
-   * full command can be suggested, the advice for {@code recover} still names the snapshot, because
-   * a second run could otherwise select a newer one.
-   */
+  /** For {@code recover}, even the fallback names the snapshot, as in {@link #retryAdvice}. */
   public String addOptionAdvice(Flag flag) {
     return "add "
         + flag.option()
@@ -145,13 +137,7 @@ public record Suggestions(
             .orElse(asRecover().isPresent() ? " " + snapshotOption() : ".");
   }
 
-  /**
-   * Returns the end of a sentence that suggests a {@code recover} command, which {@code derivation}
-   * builds from the running command.
-   *
-   * @param flags the options that the suggested command needs. If no command can be derived, the
-   *     sentence names them instead
-   */
+  /** Suggests a derived {@code recover}. Without one, names the {@code flags} it would need. */
   public String recoverAdvice(
       Function<SuggestedCommand, Optional<SuggestedCommand>> derivation, Flag... flags) {
     if (needsSourceCluster(flags)) {
@@ -169,7 +155,6 @@ public record Suggestions(
                     hasOtherTargetPath() ? "--to and " : "", formatFlags(flags), snapshotOption()));
   }
 
-  /** Returns the end of a sentence that says how to recover a whole mount at another path. */
   public String recoverMountElsewhereAdvice(FullPath mount, FullPath target) {
     return asRecover()
         .filter(command -> command.exclusions().equals(Exclusions.NONE))
@@ -179,10 +164,7 @@ public record Suggestions(
         .orElse("run 'recover' for the mount with --to NEW_PATH " + snapshotOption());
   }
 
-  /**
-   * Returns a {@code recover} of one secret without any option. With some options, the prompt
-   * wouldn't offer the choice of fields.
-   */
+  /** Has no options, because with some of them, the prompt wouldn't offer the choice of fields. */
   public Optional<String> plainRecoverCommand(FullPath secret) {
     return renderDerivedCommand(command ->
         command
@@ -195,10 +177,6 @@ public record Suggestions(
     return recoverAdvice(command -> command.recoverItems(items, flags), flags);
   }
 
-  /**
-   * Returns the end of a sentence that says how to recover the items from the snapshot {@code
-   * otherSnapshot} instead of the plan's snapshot.
-   */
   public String recoverFromSnapshotAdvice(String otherSnapshot, List<FullPath> items) {
     return new Suggestions(
             commandRenderer,
@@ -210,10 +188,7 @@ public record Suggestions(
         .recoverItemsAdvice(items);
   }
 
-  /**
-   * Returns the end of a sentence that says how to revert only these paths, including their
-   * passwords and keys.
-   */
+  /** Says how to revert only these paths, including their passwords and keys. */
   public String oldCredentialsAdvice(List<FullPath> paths) {
     return asUndo().isPresent()
         ? undoAdvice(paths, command -> command.withOldCredentials(paths))
@@ -231,12 +206,7 @@ public record Suggestions(
         .flatMap(commandRenderer::render);
   }
 
-  /**
-   * Returns the end of a sentence that suggests an {@code undo} of only these paths.
-   *
-   * @param adjustment the adjustment to make to the running command first, such as selecting
-   *     another period
-   */
+  /** Suggests the running {@code undo} for only these paths, after the {@code adjustment}. */
   public String undoAdvice(List<FullPath> paths, UnaryOperator<SuggestedUndo> adjustment) {
     Optional<SuggestedUndo> adjustedUndo = asUndo().map(adjustment);
     return adjustedUndo
@@ -261,10 +231,7 @@ public record Suggestions(
         paths, command -> command.withPeriod(command.snapshotArgument(), Optional.empty()));
   }
 
-  /**
-   * Returns an {@code undo} command that lists the intervals with changes under the path prefixes
-   * passed to {@code recover}, and lets the user pick one to revert.
-   */
+  /** Returns an {@code undo} of the recovered prefixes that lets the user pick an interval. */
   public Optional<String> interactiveUndoCommand() {
     return asRecover()
         .filter(_ -> canSuggestInteractiveUndo)
@@ -272,10 +239,7 @@ public record Suggestions(
         .flatMap(commandRenderer::render);
   }
 
-  /**
-   * Returns the end of a sentence that says how to undo a change under a path prefix, for which the
-   * user must pick or supply the time.
-   */
+  /** Says how to undo a change under a prefix, for which the user must pick or supply the time. */
   public String interactiveUndoAdvice(FullPath prefix) {
     if (isOtherCluster) {
       return NEEDS_SOURCE_CLUSTER_ADVICE;

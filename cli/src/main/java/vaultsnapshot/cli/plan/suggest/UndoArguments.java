@@ -38,10 +38,7 @@ public record UndoArguments(
         revertsRun);
   }
 
-  /**
-   * Returns the part of the cluster to compare: the requested paths, or the whole namespace if
-   * there are none.
-   */
+  /** Returns what to compare: the requested paths, or the whole namespace if there are none. */
   public DiffScope scope(String namespace) {
     return new DiffScope(
         FullPath.namespacePrefix(namespace),

@@ -25,10 +25,7 @@ final class FoldedSections {
   private static final int MAX_GROUPS = 12;
   private static final int MAX_FOOTER_ROWS = 10;
 
-  /**
-   * The most rows in a small group. The small groups of all sections get to list their item names
-   * before any larger group does.
-   */
+  /** The small groups of all sections get to list their item names before any larger group. */
   private static final int MAX_SMALL_GROUP_ROWS = 12;
 
   private final List<Section> sections;
@@ -61,12 +58,7 @@ final class FoldedSections {
     }
   }
 
-  /**
-   * Renders the sections, shortened if necessary to fit {@code maxHeight} lines.
-   *
-   * @param hint the text that says how to see everything, which is appended if the sections were
-   *     shortened
-   */
+  /** Shortens the sections if necessary, and then adds a {@code hint} on how to see everything. */
   static List<Line> fit(List<Section> sections, Layout layout, int maxHeight, String hint) {
     if (sections.stream().mapToInt(section -> section.rows().size()).sum()
         <= Math.max(maxHeight, 0)) {
@@ -165,9 +157,7 @@ final class FoldedSections {
     }
   }
 
-  /**
-   * Uses the remaining room to show the beginning of each group that is too long to show in full.
-   */
+  /** Uses the remaining room for the beginning of each group that is too long to show in full. */
   private void showTruncatedGroups(List<RowGroup> candidates) {
     for (RowGroup group : candidates) {
       // A single row can always show more of its details. A group would fall back to its names.
