@@ -42,19 +42,22 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
   @Override
   public synchronized void onProgress(String stage, long bytes, Optional<Long> sizeBytes) {
     Instant now = clock.instant();
-    if (bytes == 0) {
+    if (bytes == 0) { // A new stage starts.
       clear();
       stageStart = now;
       lastPrint = now;
       return;
     }
     if (isDue(now)) {
+      lastPrint = now;
       print(stage + ": " + describe(bytes, sizeBytes, Duration.between(stageStart, now)));
     }
   }
 
   public synchronized void showEntryCount(String stage, int doneCount, Optional<Integer> total) {
-    if (isDue(clock.instant())) {
+    Instant now = clock.instant();
+    if (isDue(now)) {
+      lastPrint = now;
       String prefix = total.isPresent() ? doneCount + " of " : "";
       print(stage + ": " + prefix + Amounts.count(total.orElse(doneCount), "entry"));
     }
@@ -62,9 +65,7 @@ public final class ProgressLine implements ProgressListener, AutoCloseable {
 
   private boolean isDue(Instant now) {
     Duration interval = isTerminal ? TERMINAL_INTERVAL : NON_TERMINAL_INTERVAL;
-    boolean due = Duration.between(lastPrint, now).compareTo(interval) >= 0;
-    lastPrint = due ? now : lastPrint;
-    return due;
+    return Duration.between(lastPrint, now).compareTo(interval) >= 0;
   }
 
   private void print(String line) {

@@ -5,14 +5,14 @@ import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * How a command differs from the safe default. A command without any may change a cluster, uses
- * AWS, and must be told its stack.
+ * How a command differs from the most cautious default: without any, the CLI assumes that it
+ * changes a cluster, uses AWS, and must be told its stack.
  */
 public enum Trait {
   /** Runs even if VAULT_ADDR and BAO_ADDR differ. Other commands refuse to guess the cluster. */
   LEAVES_CLUSTER_UNCHANGED,
 
-  /** Changes no cluster, but connects to one or resolves paths in its namespace. */
+  /** Changes no cluster, but uses VAULT_* variables, so it warns if the BAO_* ones differ. */
   READS_VAULT_VARIABLES,
 
   /** Has no {@code --profile}, {@code --region} or {@code --cluster}, nor do its subcommands. */

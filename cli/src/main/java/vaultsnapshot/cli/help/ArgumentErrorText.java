@@ -149,7 +149,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
             : names.stream()
                 .filter(name -> isSimilar(typedName, name))
                 .min(Comparator.comparingInt(name -> editDistance(typedName, name)));
-    return intendedName.map(" Did you mean %s?"::formatted).orElse("");
+    return intendedName.map(name -> " Did you mean " + name + "?").orElse("");
   }
 
   private static boolean isSimilar(String typedName, String name) {

@@ -150,7 +150,7 @@ record DiffPrinter(
   private String countsTable(List<Interval> intervals) {
     boolean showsWhatColumn = !scope.paths().isEmpty();
     TextTable table =
-        new TextTable(2, 3, 4)
+        new TextTable(/* rightAlignedColumns...= */ 2, 3, 4)
             .addRow("FROM", "UNTIL", "ADDED", "CHANGED", "DELETED", showsWhatColumn ? "WHAT" : "");
     for (Interval interval : intervals) {
       SnapshotDiff diff = interval.diff();
@@ -324,7 +324,7 @@ record DiffPrinter(
               .formatted(Printable.escapeLine(scope.namespace())));
     }
     if (intervals.stream().anyMatch(interval -> !interval.diff().unreadableItems().isEmpty())) {
-      return;
+      return; // A path that seems unchanged may only be unreadable.
     }
     List<ChangedItem> changedItems =
         intervals.stream().flatMap(interval -> interval.diff().items().stream()).toList();

@@ -43,7 +43,7 @@ record HistoryDiff(CommandContext context, SnapshotHistory history, SnapshotComp
     if (history.get(0).isEmpty()) {
       throw new ExplainedException(history.noSnapshotMessage(context));
     }
-    history.requireOneCluster(0);
+    history.requireOneCluster(/* position= */ 0);
     List<Entry> readableEntries = new ArrayList<>();
     List<Entry> unreadableEntries = new ArrayList<>();
     for (int position = 0; history.get(position).isPresent(); position++) {

@@ -96,7 +96,7 @@ public record KvCommand(CommandContext context) {
     try {
       secrets(openSnapshot, namespacePrefix).list(pathInNamespace, listing::add);
     } finally {
-      listing.finish();
+      listing.finish(); // Unlike JSON, the table is still printed after a failure.
     }
     return listing.isEmpty();
   }

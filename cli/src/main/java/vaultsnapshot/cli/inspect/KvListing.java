@@ -51,8 +51,11 @@ final class KvListing {
     if (batch.size() == BATCH_SIZE) {
       printBatch();
     }
-    if (secret.isDeleted() && ++deletedCount <= MAX_DELETED_PATHS_SHOWN) {
-      deletedPathsToShow.add(path);
+    if (secret.isDeleted()) {
+      deletedCount++;
+      if (deletedCount <= MAX_DELETED_PATHS_SHOWN) {
+        deletedPathsToShow.add(path);
+      }
     }
   }
 

@@ -27,6 +27,7 @@ import vaultsnapshot.cli.options.SpareKeyOption;
 import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
 import vaultsnapshot.cli.selection.SnapshotSelector;
+import vaultsnapshot.cli.selection.SnapshotSelector.OnUnreadableMatch;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -79,9 +80,6 @@ public final class OpenCommand implements Callable<Integer> {
   @Option(names = "--snapshot", paramLabel = "SNAPSHOT", description = "The same as SNAPSHOT.")
   private Optional<String> option = Optional.empty();
 
-  private String snapshotArgument = "";
-  private List<String> command = List.of();
-
   @Option(
       names = "--record",
       description =
@@ -92,18 +90,20 @@ public final class OpenCommand implements Callable<Integer> {
 
   @Mixin private final SpareKeyOption spareKey = new SpareKeyOption();
 
+  private record Arguments(String snapshot, List<String> command) {}
+
   public OpenCommand(CommandContext context) {
     this.context = context;
   }
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    splitSnapshotAndCommand();
+    Arguments arguments = parseArguments();
     if (record) {
-      RestoreTestRecorder testRecorder = RestoreTestRecorder.forSnapshot(context, snapshotArgument);
-      return testRecorder.run(() -> openAndRun(Optional.of(testRecorder)), this::reportFailure);
+      RestoreTestRecorder recorder = RestoreTestRecorder.forSnapshot(context, arguments.snapshot());
+      return recorder.run(() -> openAndRun(arguments, Optional.of(recorder)), this::reportFailure);
     }
-    return openAndRun(Optional.empty());
+    return openAndRun(arguments, /* recorder= */ Optional.empty());
   }
 
   /** Prints a failure as if the command had thrown it, and returns its exit code. */
@@ -118,43 +118,41 @@ public final class OpenCommand implements Callable<Integer> {
     }
   }
 
-  private int openAndRun(Optional<RestoreTestRecorder> testRecorder)
+  private int openAndRun(Arguments arguments, Optional<RestoreTestRecorder> recorder)
       throws IOException, InterruptedException {
-    requireCommandOnPath();
-    try (TemporaryServer server = startServer(testRecorder)) {
-      return command.isEmpty() ? keepOpen(server) : runCommand(server);
+    List<String> command = arguments.command();
+    requireOnPath(command);
+    try (TemporaryServer server = openSnapshot(arguments.snapshot(), recorder)) {
+      return command.isEmpty() ? keepOpen(server) : runCommand(command, server);
     }
   }
 
-  /**
-   * Splits the positional arguments into the snapshot and the command to run. Picocli drops the
-   * {@code --} between them, so its position is taken from the original arguments.
-   */
-  private void splitSnapshotAndCommand() throws InvalidInputException {
+  /** Picocli drops the {@code --} before the command, so this finds it in the typed arguments. */
+  private Arguments parseArguments() throws InvalidInputException {
     List<String> typedArguments = specification.commandLine().getParseResult().expandedArgs();
     int separatorIndex = typedArguments.indexOf("--");
-    int snapshotWordCount =
-        words.size() - (separatorIndex < 0 ? 0 : typedArguments.size() - separatorIndex - 1);
+    int countAfterSeparator = separatorIndex < 0 ? 0 : typedArguments.size() - separatorIndex - 1;
+    int snapshotWordCount = words.size() - countAfterSeparator;
     // If -- comes first, as in "open -- FILE COMMAND", the next word is still the snapshot. This
     // allows a file name that begins with a dash.
     if (snapshotWordCount == 0 && option.isEmpty() && !words.isEmpty()) {
       snapshotWordCount = 1;
     }
-    command = words.subList(snapshotWordCount, words.size());
-    if (snapshotWordCount > 1 || (command.isEmpty() && (record || separatorIndex >= 0))) {
+    List<String> command = words.subList(snapshotWordCount, words.size());
+    boolean needsCommand = record || separatorIndex >= 0;
+    if (snapshotWordCount > 1 || (needsCommand && command.isEmpty())) {
       throw new InvalidInputException(
           "Invalid arguments",
           (record && command.isEmpty() ? "--record needs a command to run as the test, so " : "")
               + "put the command after --, for example: open %snewest -- vault kv get a/b"
                   .formatted(record ? "--record " : ""));
     }
-    snapshotArgument =
-        SnapshotArgument.requireValue(
-            words.stream().limit(snapshotWordCount).findFirst(), option, context.clock());
+    Optional<String> snapshot = words.stream().limit(snapshotWordCount).findFirst();
+    return new Arguments(SnapshotArgument.requireValue(snapshot, option, context.clock()), command);
   }
 
   /** Reports a typo before the snapshot is downloaded. */
-  private void requireCommandOnPath() throws InvalidInputException {
+  private void requireOnPath(List<String> command) throws InvalidInputException {
     if (!command.isEmpty()
         && InstalledServer.findProgram(pathVariable(), command.getFirst()).isEmpty()) {
       throw new InvalidInputException(
@@ -166,69 +164,35 @@ public final class OpenCommand implements Callable<Integer> {
     return context.variables().getOrDefault("PATH", "");
   }
 
-  private TemporaryServer startServer(Optional<RestoreTestRecorder> testRecorder)
+  private TemporaryServer openSnapshot(String argument, Optional<RestoreTestRecorder> recorder)
       throws IOException, InterruptedException {
     Instant deadline = Deadlines.forTransfer();
-    try (SelectedSnapshot selectedSnapshot =
-        SnapshotSelector.select(
-            context,
-            snapshotArgument,
-            record
-                ? SnapshotSelector.OnUnreadableMatch.FAIL
-                : SnapshotSelector.OnUnreadableMatch.WARN)) {
-      context.inform("Snapshot: " + selectedSnapshot.location());
+    OnUnreadableMatch onUnreadable = record ? OnUnreadableMatch.FAIL : OnUnreadableMatch.WARN;
+    try (SelectedSnapshot selected = SnapshotSelector.select(context, argument, onUnreadable)) {
+      context.inform("Snapshot: " + selected.location());
       if (record && !maxAge.isGiven()) {
-        warnIfOld(selectedSnapshot);
+        warnIfOld(argument, selected);
       }
-      SelectedSnapshot watchedSnapshot =
-          testRecorder
-              .map(recorder -> recorder.withHashRecording(selectedSnapshot))
-              .orElse(selectedSnapshot);
-      maxAge.requireRecentEnough(context, selectedSnapshot::takenAt);
-      String reportedVersion = selectedSnapshot.reportedVersion().orElse("");
-      ServerVersion version =
-          SnapshotOrigin.readBeginning(selectedSnapshot.openArchive(deadline))
-              .newestVersion()
-              .withReportedVersion(reportedVersion);
-      InstalledServer installedServer = InstalledServer.find(pathVariable(), version);
-      context.inform(
-          "Server:   %s, %s".formatted(installedServer.version(), installedServer.program()));
-      if (installedServer.version().isOpenBao() != version.isOpenBao()) {
-        context.warn(
-            "Warning: The snapshot comes from %s, but your PATH has no suitable '%s'. The CLI converts the data for %s instead, so this run doesn't test a restore into your cluster's product."
-                .formatted(
-                    version, version.isOpenBao() ? "bao" : "vault", installedServer.version()));
-      }
-      testRecorder.ifPresent(recorder -> recorder.recordServerVersion(installedServer));
-      try (TemporarySnapshot file = TemporarySnapshot.unpack(context, watchedSnapshot);
+      SelectedSnapshot tracked =
+          recorder.map(each -> each.withHashRecording(selected)).orElse(selected);
+      maxAge.requireRecentEnough(context, selected::takenAt);
+
+      String reportedVersion = selected.reportedVersion().orElse("");
+      ServerVersion estimatedVersion =
+          SnapshotOrigin.readBeginning(selected.openArchive(deadline)).newestVersion();
+      InstalledServer installed = findServer(estimatedVersion.withReportedVersion(reportedVersion));
+      recorder.ifPresent(each -> each.recordServerVersion(installed));
+
+      try (TemporarySnapshot file = TemporarySnapshot.unpack(context, tracked);
           OpenSnapshot source = spareKey.open(context, file.postponeChecksIfFromHistory())) {
-        // Decrypt every storage record to find damage. The temporary server gets no leases and
-        // reads few records, so a successful start proves little.
-        RecordCheck recordCheck = RecordCheck.of(source);
-        if (record) {
-          recordCheck.requireIntact();
-        } else if (!recordCheck.damagedRecords().isEmpty()) {
-          context.warn(
-              DamageWarning.messageForSnapshot(file.location(), recordCheck.damagedRecords()));
-        }
+        checkRecords(source, file.location());
+
         context.inform("Starting a temporary server.");
-        TemporaryServer server =
-            TemporaryServer.start(installedServer, context.temporaryDirectory());
+        TemporaryServer server = TemporaryServer.start(installed, context.temporaryDirectory());
         try {
           context.inform("Waiting until the server has loaded the snapshot.");
-          RewriteReport report =
-              server.load(
-                  source, ServerVersion.of(source).withReportedVersion(reportedVersion), deadline);
-          RestoreWarningTexts.formatRewriteReport(report, ListLimit.UNLIMITED)
-              .lines()
-              .forEach(context::inform);
-          context.inform(
-              "Warning: Old credentials work on the temporary server. Other users of this machine can log in with any password or secret ID from the snapshot, even if you have since revoked it.");
-          String time = selectedSnapshot.takenAt().map(" (taken %s)"::formatted).orElse("");
-          context.inform(
-              selectedSnapshot.title()
-                  + time
-                  + " is open on a temporary server. Its writes and tokens don't reach your cluster. But its secrets, passwords and secret IDs are real, and so are its transit, CA and signing keys: your systems trust what it signs.");
+          ServerVersion version = ServerVersion.of(source).withReportedVersion(reportedVersion);
+          printOpened(selected, server.load(source, version, deadline));
           return server;
         } catch (IOException | InterruptedException | RuntimeException failure) {
           server.close();
@@ -238,9 +202,46 @@ public final class OpenCommand implements Callable<Integer> {
     }
   }
 
+  private InstalledServer findServer(ServerVersion version)
+      throws IOException, InterruptedException {
+    InstalledServer installed = InstalledServer.find(pathVariable(), version);
+    context.inform("Server:   %s, %s".formatted(installed.version(), installed.program()));
+    if (installed.version().isOpenBao() != version.isOpenBao()) {
+      context.warn(
+          "Warning: The snapshot comes from %s, but your PATH has no suitable '%s'. The CLI converts the data for %s instead, so this run doesn't test a restore into your cluster's product."
+              .formatted(version, version.isOpenBao() ? "bao" : "vault", installed.version()));
+    }
+    return installed;
+  }
+
+  /** The temporary server gets no leases and reads few records, so its start proves little. */
+  private void checkRecords(OpenSnapshot source, String location) throws IOException {
+    RecordCheck recordCheck = RecordCheck.of(source);
+    if (record) {
+      recordCheck.requireIntact();
+    } else if (!recordCheck.damagedRecords().isEmpty()) {
+      context.warn(DamageWarning.messageForSnapshot(location, recordCheck.damagedRecords()));
+    }
+  }
+
+  private void printOpened(SelectedSnapshot selected, RewriteReport report)
+      throws InterruptedException {
+    RestoreWarningTexts.formatRewriteReport(report, ListLimit.UNLIMITED)
+        .lines()
+        .forEach(context::inform);
+    context.inform(
+        "Warning: Old credentials work on the temporary server. Other users of this machine can log in with any password or secret ID from the snapshot, even if you have since revoked it.");
+    String time = selected.takenAt().map(at -> " (taken " + at + ")").orElse("");
+    context.inform(
+        selected.title()
+            + time
+            + " is open on a temporary server. Its writes and tokens don't reach your cluster. But its secrets, passwords and secret IDs are real, and so are its transit, CA and signing keys: your systems trust what it signs.");
+  }
+
   /** A job that still names an abandoned bucket would otherwise pass forever without a word. */
-  private void warnIfOld(SelectedSnapshot selectedSnapshot) throws InterruptedException {
-    if (List.of(SnapshotSelector.NEWEST, "latest").contains(snapshotArgument)) {
+  private void warnIfOld(String argument, SelectedSnapshot selectedSnapshot)
+      throws InterruptedException {
+    if (List.of(SnapshotSelector.NEWEST, "latest").contains(argument)) {
       selectedSnapshot
           .takenAt()
           .map(time -> Duration.between(time, context.clock().instant()))
@@ -260,13 +261,14 @@ public final class OpenCommand implements Callable<Integer> {
     context.print("Press Ctrl-C to stop the server and delete its data.");
     try {
       server.awaitExit();
-      return ExitCode.FAILED;
+      return ExitCode.FAILED; // The server only ends by itself after an error.
     } catch (InterruptedException interruption) {
       throw new InterruptedException("Stopped the temporary server and deleted its data.");
     }
   }
 
-  private int runCommand(TemporaryServer server) throws IOException, InterruptedException {
+  private int runCommand(List<String> command, TemporaryServer server)
+      throws IOException, InterruptedException {
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .inheritIO()

@@ -118,9 +118,9 @@ final class RestoreTestRecorder {
     }
     Duration duration = Duration.between(start, context.clock().instant());
     boolean passed = exitCode == ExitCode.SUCCESS;
-    boolean isRecorded = publishResult(passed);
+    boolean publishFailed = !publishResult(passed);
     context.inform(Printable.escapeLine(describe(start, duration, passed)));
-    return passed && !isRecorded ? ExitCode.FAILED : exitCode;
+    return passed && publishFailed ? ExitCode.FAILED : exitCode;
   }
 
   private String describe(Instant start, Duration duration, boolean passed) {

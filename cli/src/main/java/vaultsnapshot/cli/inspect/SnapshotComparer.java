@@ -51,26 +51,26 @@ record SnapshotComparer(
       context.inform("From: " + from.location());
       context.inform("To:   " + to.location());
       try (TemporarySnapshot.Pair files = TemporarySnapshot.unpackBoth(context, from, to)) {
+        // The Raft index check of --history files is put off, because it is redundant or slow.
         TemporarySnapshot fromFile = files.first().postponeChecksIfFromHistory();
         TemporarySnapshot toFile = files.second().postponeChecksIfFromHistory();
 
         boolean isBackwards =
             fromFile.readSealed().takenAt().isAfter(toFile.readSealed().takenAt());
-        if (isBackwards) {
-          try (CheckedSnapshot start = gate.open(fromFile, KeyChoice.SNAPSHOT_KEYS);
-              CheckedSnapshot end = openOlder(toFile, start.decrypted())) {
-            return compareReadable(from, start, to, end);
+        try (CheckedSnapshot newer =
+                gate.open(isBackwards ? fromFile : toFile, KeyChoice.SNAPSHOT_KEYS);
+            CheckedSnapshot older = openOlder(isBackwards ? toFile : fromFile, newer.decrypted())) {
+          if (isBackwards) {
+            return compareReadable(from, newer, to, older);
           }
-        }
-        try (CheckedSnapshot end = gate.open(toFile, KeyChoice.SNAPSHOT_KEYS);
-            CheckedSnapshot start = openOlder(fromFile, end.decrypted())) {
-          return compareReadable(from, start, to, end).withGap(SnapshotGap.of(toArgument, to));
+          // If TO is a time, the diff lacks the changes between its snapshot and that time.
+          return compareReadable(from, older, to, newer).withGap(SnapshotGap.of(toArgument, to));
         }
       }
     }
   }
 
-  /** Compares two snapshots without their damaged records, of which it warns. */
+  /** Warns about damaged records, and hides them. The second check reuses the first for speed. */
   private Interval compareReadable(
       SelectedSnapshot from, CheckedSnapshot start, SelectedSnapshot to, CheckedSnapshot end)
       throws IOException, InterruptedException {
@@ -109,9 +109,9 @@ record SnapshotComparer(
   SnapshotWithFile openNewest(TemporarySnapshot file) throws IOException, InterruptedException {
     return SnapshotWithFile.unseal(
         file,
-        untrustedSnapshot ->
+        untrusted ->
             DamageWarning.warnAndHide(
-                context, file.location(), gate.open(untrustedSnapshot, KeyChoice.SNAPSHOT_KEYS)));
+                context, file.location(), gate.open(untrusted, KeyChoice.SNAPSHOT_KEYS)));
   }
 
   /** Opens the snapshot that precedes another in a series. The result owns the file. */
@@ -119,15 +119,12 @@ record SnapshotComparer(
       throws IOException, InterruptedException {
     return SnapshotWithFile.unseal(
         file,
-        untrustedSnapshot ->
+        untrusted ->
             DamageWarning.warnAndHideInSeries(
-                context,
-                file.location(),
-                openOlder(untrustedSnapshot, newerSnapshot),
-                newerSnapshot));
+                context, file.location(), openOlder(untrusted, newerSnapshot), newerSnapshot));
   }
 
-  /** Compares two neighbors in a series. The user's namespace may be newer than both. */
+  /** Unlike {@link #compare}, accepts snapshots that are both older than the user's namespace. */
   Interval compareNeighbors(SnapshotWithFile start, SnapshotWithFile end)
       throws IOException, InterruptedException {
     SnapshotDiff diff = filter.diff(start.snapshot(), end.snapshot());
@@ -138,7 +135,7 @@ record SnapshotComparer(
         end.takenAt(),
         diff,
         findChangedSecretFields(start.snapshot(), end.snapshot(), diff),
-        Optional.empty());
+        /* gap= */ Optional.empty());
   }
 
   private CheckedSnapshot openOlder(UntrustedSnapshot file, OpenSnapshot newerSnapshot)
@@ -156,7 +153,7 @@ record SnapshotComparer(
         diff.to(),
         diff,
         findChangedSecretFields(start.data(), end.data(), diff),
-        Optional.empty());
+        /* gap= */ Optional.empty());
   }
 
   private Map<String, List<FieldDiff>> findChangedSecretFields(

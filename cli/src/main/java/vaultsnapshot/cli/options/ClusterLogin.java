@@ -68,7 +68,7 @@ public final class ClusterLogin {
   private static VaultSettings requireSettings(CommandContext context)
       throws InvalidInputException {
     Environment environment = context.environmentWithToken();
-    VaultVariables.token(environment);
+    VaultVariables.token(environment); // Adds a missing token to the problems.
     VaultSettings settings = VaultVariables.settings(environment);
     environment.problems().throwIfAny("Configuration error");
     return settings;
@@ -85,7 +85,7 @@ public final class ClusterLogin {
         new Login.Token(requireToken(context)));
   }
 
-  /** Runs a search of the cluster, and waits for an election if necessary. */
+  /** Runs a search for the active node, and waits for an election if necessary. */
   public static <T> T awaitLeader(CommandContext context, Task<T> search)
       throws IOException, InterruptedException {
     return ElectionWait.REAL_TIME.searchForCommand(

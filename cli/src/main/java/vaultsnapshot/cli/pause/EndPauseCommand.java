@@ -62,7 +62,7 @@ public final class EndPauseCommand implements Callable<Integer> {
     Environment environment = context.environmentWithToken();
     environment.textOrReportMissing(
         "VAULT_TOKEN", "an administrator's existing token. " + LOGIN_ADVICE);
-    VaultVariables.settings(environment);
+    VaultVariables.settings(environment); // Adds invalid settings to the problems.
     environment.problems().throwIfAny("Configuration error");
     try (VaultClient vault = ClusterLogin.connect(context)) {
       try {
@@ -84,17 +84,18 @@ public final class EndPauseCommand implements Callable<Integer> {
   }
 
   private int confirmAndEndPause(DataApi api) throws IOException, InterruptedException {
-    Optional<ClientPause> pause = ClientPause.readActive(api);
-    if (pause.isEmpty()) {
+    Optional<ClientPause> active = ClientPause.readActive(api);
+    if (active.isEmpty()) {
       context.print(
           "The cluster at %s is not paused: no 'recover' or 'undo' is blocking client requests. If one node still returns HTTP 429 and the others don't, restart that node."
               .formatted(api.node()));
       return ExitCode.SUCCESS;
     }
+    ClientPause pause = active.get();
     context.print(
         "Clients of %s are blocked by temporary rate limit quotas from 'recover' or 'undo' (started by %s at %s). If that command is still running, let it finish. Otherwise, these changes will unblock the clients:"
-            .formatted(api.node(), pause.get().startedBy(), pause.get().startedAt()));
-    pause.get().planEnd(api).steps().stream()
+            .formatted(api.node(), pause.startedBy(), pause.startedAt()));
+    pause.planEnd(api).steps().stream()
         .filter(PauseEnd.Step::changesActiveNode)
         .map(EndPauseCommand::describe)
         .forEach(context::print);
@@ -104,9 +105,9 @@ public final class EndPauseCommand implements Callable<Integer> {
     }
 
     boolean isOpenBao = api.isOpenBao();
-    PauseState state = pause.get().end(api);
+    PauseState state = pause.end(api);
     context.print(RestoreStageTexts.describePauseState(state, isOpenBao ? "bao" : "vault"));
-    if (pause.get().originalQuotas().isEmpty()) {
+    if (pause.originalQuotas().isEmpty()) {
       context.print(quotaRecoveryAdvice());
     }
     context.print(

@@ -44,8 +44,8 @@ public final class PauseTexts {
     standbyRestartNotice(plan).ifPresent(lines::add);
     plan.selfSealedNamespaces()
         .forEach(namespace -> lines.add(RestoreStageTexts.selfSealedNamespacesWarning(namespace)));
-    return new PlanReport.Downtime(
-        plan.schedule().expectedDowntime().plusMillis(500).toSeconds(), lines);
+    long roundedSeconds = plan.schedule().expectedDowntime().plusMillis(500).toSeconds();
+    return new PlanReport.Downtime(roundedSeconds, lines);
   }
 
   static String describeEnd(PauseResult result, String program) {

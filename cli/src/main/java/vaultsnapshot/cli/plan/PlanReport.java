@@ -21,6 +21,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *     is known for certain
  * @param snapshots the snapshot to recover from, and for {@code undo} also the snapshot after the
  *     incident, unless that is the running cluster
+ * @param window the times of the incident, as the user gave them to {@code undo}
  * @param backupDecision whether the run backs up the cluster first; empty if it needs no backup, or
  *     for a saved plan
  */
@@ -63,8 +64,8 @@ public record PlanReport(
         downtime,
         excludedPaths,
         suggestions,
-        Optional.empty(),
-        List.of());
+        /* backupDecision= */ Optional.empty(),
+        /* hints= */ List.of());
   }
 
   /** Whether a run that replaces data backs up the cluster, or why it doesn't. */

@@ -17,7 +17,11 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 
-/** The wording for why a change isn't reverted, and for how to resolve a conflict. */
+/**
+ * The wording for why a change isn't reverted, and for how to resolve a conflict. {@link
+ * MergeSkipReason} documents each reason, and what its note's paths and values hold. "The run" is
+ * the earlier run that an {@code undo} reverts.
+ */
 public final class MergeSkipTexts {
   private static final String REVERT_ANYWAY_PREFIX = "To revert it anyway, ";
 
@@ -153,27 +157,8 @@ public final class MergeSkipTexts {
     for (NoteRenderer renderer : reasonRenderers) {
       if (renderer.note().code() instanceof MergeSkipReason reason
           && reason.kind() == MergeSkipReason.Kind.CONFLICT) {
-        FullPath path =
-            reason == MergeSkipReason.LINK_TO_NAMESAKE
-                ? renderer.referencedPath()
-                : renderer.item();
-        String caveat =
-            renderer.suggestions().hasChangesBelow(path)
-                ? ", along with every path under it (revert those first if you need them)"
-                : "";
-        String goal =
-            reason == MergeSkipReason.LINK_TO_NAMESAKE ? "skip the membership" : "keep it as is";
         revertRemedies.add(revertAdvice(reason, renderer));
-        List<FullPath> pathsToExclude =
-            reason == MergeSkipReason.LINK_TO_NAMESAKE
-                ? List.of(path)
-                : renderer.itemsSharingMessage();
-        excludeRemedies.add(
-            "To %s%s, add: %s"
-                .formatted(
-                    goal,
-                    caveat,
-                    renderer.suggestions().repeatOption("--exclude", pathsToExclude)));
+        excludeRemedies.add(excludeAdvice(reason, renderer));
       }
     }
     return outputMode.printsOnScreen(TextKind.EXPLANATION)
@@ -181,12 +166,30 @@ public final class MergeSkipTexts {
         : List.copyOf(revertRemedies);
   }
 
-  /** Returns a remedy's command, if the remedy has no other step and no caveat. */
+  /** Returns a remedy's command, if it reads exactly "To revert it anyway, run:" and a command. */
   public static Optional<String> extractSoleCommand(String remedy) {
     List<String> lines = remedy.lines().toList();
     return lines.size() == 2 && lines.getFirst().equals(REVERT_ANYWAY_PREFIX + "run:")
         ? Optional.of(lines.getLast())
         : Optional.empty();
+  }
+
+  private static String excludeAdvice(MergeSkipReason reason, NoteRenderer renderer) {
+    if (reason == MergeSkipReason.LINK_TO_NAMESAKE) {
+      // Excluding the replacement entity or group skips only the membership, and not the item.
+      FullPath replacement = renderer.referencedPath();
+      return "To skip the membership" + excludeClause(replacement, List.of(replacement), renderer);
+    }
+    return "To keep it as is"
+        + excludeClause(renderer.item(), renderer.itemsSharingMessage(), renderer);
+  }
+
+  private static String excludeClause(FullPath path, List<FullPath> all, NoteRenderer renderer) {
+    String caveat =
+        renderer.suggestions().hasChangesBelow(path)
+            ? ", along with every path under it (revert those first if you need them)"
+            : "";
+    return caveat + ", add: " + renderer.suggestions().repeatOption("--exclude", all);
   }
 
   private static String revertAdvice(MergeSkipReason reason, NoteRenderer renderer) {
@@ -233,16 +236,8 @@ public final class MergeSkipTexts {
                   suggestions.commandRenderer().deleteAliasLines(renderer.referencedPath()),
                   suggestions.undoAdvice(items, command -> command),
                   ProblemTexts.ALIAS_WARNING);
-      // A recreated entity or group can't be replaced with the original while a later membership or
-      // policy refers to its new ID, so the user must remove those references first.
       case CREATED_AGAIN, SUCCESSOR_EDITED ->
-          (RequestedPath.of(renderer.item().text()).isIdentity()
-                  ? "To keep both, rename the new one%s\nThen repeat this 'undo' for the same period.\nTo revert it anyway, remove any references to the new one, and "
-                      .formatted(renderer.renameIdentityAdvice())
-                  : renderer.item().text().matches("(.*/)?auth/.+/")
-                      ? "To revert it anyway, the new auth method must make room. To see how, and whose logins that affects, "
-                      : REVERT_ANYWAY_PREFIX)
-              + suggestions.undoUpToNowAdvice(items);
+          replaceRecreatedPrefix(renderer) + suggestions.undoUpToNowAdvice(items);
       case CYCLE ->
           "To revert it anyway, remove the subgroup membership that causes the cycle, and "
               + suggestions.undoUpToNowAdvice(items);
@@ -253,6 +248,18 @@ public final class MergeSkipTexts {
     };
   }
 
+  private static String replaceRecreatedPrefix(NoteRenderer renderer) {
+    if (RequestedPath.of(renderer.item().text()).isIdentity()) {
+      // The original can't replace it while a later membership or policy refers to its new ID.
+      return "To keep both, rename the new one%s\nThen repeat this 'undo' for the same period.\nTo revert it anyway, remove any references to the new one, and "
+          .formatted(renderer.renameIdentityAdvice());
+    }
+    boolean isAuthMethod = renderer.item().text().matches("(.*/)?auth/.+/");
+    return isAuthMethod
+        ? "To revert it anyway, the new auth method must make room. To see how, and whose logins that affects, "
+        : REVERT_ANYWAY_PREFIX;
+  }
+
   private static String replaceMountAdvice(NoteRenderer renderer) {
     return "To recover the original mount anyway, and move the new one aside, "
         + renderer.suggestions().undoUpToNowAdvice(renderer.itemsSharingMessage());
@@ -260,11 +267,12 @@ public final class MergeSkipTexts {
 
   /** The command reads the current members first, because Vault's API replaces the whole list. */
   private static String addMemberCommand(NoteRenderer renderer) {
+    FullPath group = renderer.note().path(1);
     FullPath member = renderer.note().lastPath();
     return "\n  "
         + "vault read -format=json %1$s | jq --arg id \"$(vault read -field=id %2$s)\" '{%3$s: (.data.%3$s + [$id])}' | vault write %1$s -"
             .formatted(
-                renderer.suggestions().quotedPath(renderer.note().path(1)),
+                renderer.suggestions().quotedPath(group),
                 renderer.suggestions().quotedPath(member),
                 isEntity(member) ? "member_entity_ids" : "member_group_ids");
   }

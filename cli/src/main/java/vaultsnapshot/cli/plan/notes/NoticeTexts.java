@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.PlanNotice;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
-/** The wording for caveats about a mount, or about a whole plan or result. */
+/** The wording for caveats about a mount, plan or result. {@link PlanNotice} explains each. */
 public final class NoticeTexts {
   public static final String OVERWRITE_WARNING = "Overwrites current values.";
 
@@ -100,6 +100,7 @@ public final class NoticeTexts {
               renderer);
       case WITHOUT_WRAPPING_KEY ->
           partialRecoveryMessage("its wrapping key for key imports (BYOK)", renderer);
+      // The note has values only if the mounts are auth methods that store no credentials.
       case WHOLE_MOUNTS ->
           !note.values().isEmpty()
               ? REMOVED_ROLES_WARNING

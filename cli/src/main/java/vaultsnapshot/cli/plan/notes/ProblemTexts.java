@@ -40,15 +40,7 @@ final class ProblemTexts {
                   + (renderer.item().isPrefix()
                       ? ""
                       : " End it with a slash to select everything below it.");
-      case SIMILAR_PATHS ->
-          "The snapshot has: %s%s%s"
-              .formatted(
-                  renderer.quotedPaths(),
-                  note.number(0) == 0 ? "" : ", and " + renderer.quotedValues() + " more",
-                  note.paths().stream()
-                          .anyMatch(path -> differsOnlyInNormalization(path, renderer.item()))
-                      ? ". The accents in the path that you entered are encoded differently, so copy the path from this message."
-                      : "");
+      case SIMILAR_PATHS -> similarPathsMessage(renderer);
       case SAME_NAME_ELSEWHERE ->
           "Did you mean %s?"
               .formatted(
@@ -257,6 +249,18 @@ final class ProblemTexts {
       case NEEDS_UNLISTED_CHANGE -> "now depends on a change that isn't in the saved plan";
       case NEEDS_NEW_PAUSE -> "now needs downtime, but didn't when the plan was saved";
     };
+  }
+
+  private static String similarPathsMessage(NoteRenderer renderer) {
+    boolean listsAll = renderer.note().number(0) == 0;
+    String others = listsAll ? "" : ", and " + renderer.quotedValues() + " more";
+    String message = "The snapshot has: " + renderer.quotedPaths() + others;
+    if (renderer.note().paths().stream()
+        .anyMatch(path -> differsOnlyInNormalization(path, renderer.item()))) {
+      return message
+          + ". The accents in the path that you entered are encoded differently, so copy the path from this message.";
+    }
+    return message;
   }
 
   private static String keyConflictMessage(NoteRenderer renderer) {

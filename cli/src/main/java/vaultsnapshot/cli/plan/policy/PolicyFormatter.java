@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
  * its path. It doesn't interpret the rules, and drops only whitespace and the commas between rules.
  */
 final class PolicyFormatter {
+  /** A quoted string, a line comment, a block comment, a word, or any other character. */
   private static final Pattern TOKEN =
       Pattern.compile(
           "\"(?:\\\\.|[^\"\\\\\\n])*+\"|(?:#|//)[^\\n]*|(?s:/\\*.*?\\*/)|[\\w.+-]++|[^ \\t\\r\\n]");

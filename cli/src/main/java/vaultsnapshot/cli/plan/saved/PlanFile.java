@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.advice.SafeText;
 import vaultsnapshot.cli.plan.PlanReport;
@@ -71,7 +70,7 @@ public record PlanFile(
   public static PlanFile read(Path file, String errorPrefix) throws InvalidInputException {
     JsonObject json = readJson(file, errorPrefix);
     Optional<Long> version = Json.wholeNumber(json, "formatVersion");
-    if (version.isPresent() && version.get() > PlanJson.FORMAT_WITH_SECRET_CHOICE) {
+    if (version.isPresent() && version.get() > PlanJson.NEWEST_FORMAT) {
       throw invalidFileError(
           errorPrefix,
           "%s was saved by a newer version of vault-snapshot. Use that version".formatted(file));
@@ -87,82 +86,83 @@ public record PlanFile(
 
   private static PlanFile of(JsonObject json) {
     Header header = RecordJson.read(json, Header.class);
-    if (header.snapshots().isEmpty() != isLiveVersionPlan(header, json)) {
+    Optional<JsonObject> request = Json.object(json, "request");
+    if (!hasExpectedSnapshots(header, request)) {
       throw new JsonParseException("the snapshots don't fit the request");
     }
+    PlanReport report = parseReport(header, json);
 
-    Plan plan = PlanReader.parsePlan(json);
-    PlanReport report =
-        new PlanReport(
-            header.command(),
-            header.cluster(),
-            Optional.empty(),
-            header.snapshots(),
-            RecordJson.read(
-                Json.objectOrEmpty(Json.objectOrEmpty(json, "request"), "window"),
-                TimeWindow.class),
-            plan,
-            // Drop the downtime warnings. They are stored as free text, and describe the cluster as
-            // it was when the file was written.
-            header
-                .downtime()
-                .map(downtime -> new PlanReport.Downtime(downtime.seconds(), List.of())),
-            header.excluded().stream().map(FullPath::new).toList(),
-            new Suggestions(
-                CommandRenderer.withoutInheritedSettings(header.cluster().namespace()),
-                header.snapshotLocation(),
-                Json.object(json, "request").map(request -> commandOf(header, request)),
-                plan.changedAndFailedPaths().sorted().toList(),
-                /* canSuggestInteractiveUndo= */ false,
-                /* isOtherCluster= */ false));
-    Optional<JsonObject> resultJson =
+    // Only a saved plan has a request, and only a run's record has a result.
+    Optional<JsonObject> result =
         json.has("request") ? Optional.empty() : Json.object(json, "result");
-    PlanFile file =
-        new PlanFile(
-            report,
-            resultJson.map(PlanReader::parseResult),
-            Json.text(resultJson.orElse(json), resultJson.isPresent() ? "user" : "savedBy"),
-            Json.text(resultJson.orElse(json), resultJson.isPresent() ? "startedAt" : "savedAt")
-                .map(Instant::parse),
-            json);
-    // Render the file once and discard the output. A file that 'show' fails on can't have been
-    // reviewed, so --plan must reject it too.
+    boolean isRun = result.isPresent();
+    Optional<RunResult> runResult = result.map(PlanReader::parseResult);
+    Optional<String> user = Json.text(result.orElse(json), isRun ? "user" : "savedBy");
+    Optional<String> time = Json.text(result.orElse(json), isRun ? "startedAt" : "savedAt");
+    PlanFile file = new PlanFile(report, runResult, user, time.map(Instant::parse), json);
+
+    // A file that 'show' can't render can't have been reviewed, so --plan must reject it too.
     file.render(Layout.PLAIN, Instant.EPOCH);
     return file;
   }
 
-  /**
-   * Returns whether the file is for {@code recover --live-version}. A run's record has no request,
-   * so there it shows in the lack of a snapshot.
-   */
-  private static boolean isLiveVersionPlan(Header header, JsonObject json) {
-    return header.command() == PlanReport.Operation.RECOVER
-        && Json.object(json, "request")
-            .map(request -> Json.object(request, "liveVersion").isPresent())
-            .orElse(header.snapshots().isEmpty());
+  /** Only {@code recover --live-version} uses no snapshot. */
+  private static boolean hasExpectedSnapshots(Header header, Optional<JsonObject> request) {
+    boolean hasSnapshots = !header.snapshots().isEmpty();
+    if (header.command() != PlanReport.Operation.RECOVER) {
+      return hasSnapshots;
+    }
+    if (request.isEmpty()) {
+      return true; // A run's record doesn't say whether it used --live-version.
+    }
+    return Json.object(request.get(), "liveVersion").isPresent() ? !hasSnapshots : hasSnapshots;
+  }
+
+  private static PlanReport parseReport(Header header, JsonObject json) {
+    Plan plan = PlanReader.parsePlan(json);
+    JsonObject windowJson = Json.objectOrEmpty(Json.objectOrEmpty(json, "request"), "window");
+    return new PlanReport(
+        header.command(),
+        header.cluster(),
+        /* clusterName= */ Optional.empty(),
+        header.snapshots(),
+        RecordJson.read(windowJson, TimeWindow.class),
+        plan,
+        // Drop the warnings. They are free text, and describe the cluster as it was back then.
+        header.downtime().map(downtime -> new PlanReport.Downtime(downtime.seconds(), List.of())),
+        header.excluded().stream().map(FullPath::new).toList(),
+        suggestionsFor(header, json, plan));
+  }
+
+  private static Suggestions suggestionsFor(Header header, JsonObject json, Plan plan) {
+    return new Suggestions(
+        CommandRenderer.withoutInheritedSettings(header.cluster().namespace()),
+        header.snapshotLocation(),
+        Json.object(json, "request").map(request -> commandOf(header, request)),
+        plan.changedAndFailedPaths().sorted().toList(),
+        /* canSuggestInteractiveUndo= */ false,
+        /* isOtherCluster= */ false);
   }
 
   private static SuggestedCommand commandOf(Header header, JsonObject request) {
     List<String> snapshots =
         header.snapshots().stream().map(PlanReport.Snapshot::location).toList();
-    Set<FullPath> leftOutPaths =
-        header.excluded().stream()
-            .map(FullPath::new)
-            .collect(Collectors.toCollection(HashSet::new));
-    Json.texts(request, "exclude")
-        .forEach(excludeArgument -> leftOutPaths.remove(new FullPath(excludeArgument)));
+    // The header lists all exclusions. Those that aren't from --exclude were made at the prompt.
+    Set<FullPath> promptOnlyPaths = new HashSet<>();
+    header.excluded().forEach(path -> promptOnlyPaths.add(new FullPath(path)));
+    Json.texts(request, "exclude").forEach(path -> promptOnlyPaths.remove(new FullPath(path)));
     return switch (header.command()) {
       case RECOVER ->
           SuggestedRecover.of(
               RecordJson.read(request, RecoverArguments.class),
               header.snapshotLocation(),
-              leftOutPaths);
+              promptOnlyPaths);
       case UNDO ->
           SuggestedUndo.of(
               RecordJson.read(request, UndoArguments.class),
               snapshots.getFirst(),
               snapshots.stream().skip(1).findFirst(),
-              Exclusions.of(Set.of(), leftOutPaths));
+              Exclusions.of(/* commandLinePaths= */ Set.of(), promptOnlyPaths));
     };
   }
 
@@ -177,7 +177,7 @@ public record PlanFile(
   public List<Line> render(Layout layout, Instant now) {
     List<Line> lines = new ArrayList<>(savedByLines(layout, now));
     lines.addAll(new PlanRenderer(report, layout, now).renderAllDetails());
-    lines.addAll(resultLines(layout, true));
+    lines.addAll(resultLines(layout, /* listsAll= */ true));
     return lines;
   }
 
@@ -185,7 +185,7 @@ public record PlanFile(
   public List<Line> renderOverview(List<Line> leadingLines, Layout layout, Instant now) {
     List<Line> lines = new ArrayList<>(leadingLines);
     lines.addAll(savedByLines(layout, now));
-    List<Line> resultLines = resultLines(layout, false);
+    List<Line> resultLines = resultLines(layout, /* listsAll= */ false);
     int rows =
         layout.window().rows() - Line.height(lines, layout) - Line.height(resultLines, layout);
     Layout remainingLayout =
@@ -209,6 +209,7 @@ public record PlanFile(
     List<Line> lines = new ArrayList<>();
     result.ifPresent(runResult -> {
       ResultRenderer renderer = new ResultRenderer(report, runResult, layout, listsAll);
+      // A killed run leaves the empty result that was saved when it started.
       boolean wasKilled = runResult.equals(RunResult.of(RunResult.Status.UNFINISHED));
       lines.add(Line.EMPTY);
       String status = RecordJson.jsonName(runResult.status());

@@ -17,7 +17,9 @@ public sealed interface SuggestedCommand extends CliCommand
     permits SuggestedRecover, SuggestedUndo {
   /** The options without a value. A suggested {@code undo} can have only {@code --exact}. */
   enum Flag {
+    /** Recovers an entire mount. */
     WHOLE,
+    /** Keeps the original IDs, by writing to storage in a pause. */
     EXACT,
     OVERWRITE,
     OLD_CREDENTIALS;
@@ -30,6 +32,7 @@ public sealed interface SuggestedCommand extends CliCommand
   /** Selects the snapshot to recover from, which for {@code undo} is FROM. */
   String snapshotArgument();
 
+  /** Without any flag, returns the same command, if its arguments alone can repeat the run. */
   Optional<SuggestedCommand> withAddedFlags(Flag... additions);
 
   Optional<SuggestedCommand> excluding(List<FullPath> additions);

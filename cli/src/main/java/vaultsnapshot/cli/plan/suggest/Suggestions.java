@@ -64,6 +64,7 @@ public record Suggestions(
         /* isOtherCluster= */ true);
   }
 
+  /** Both options need a pause, which only works in the cluster that took the snapshot. */
   private boolean needsSourceCluster(Flag... flags) {
     return isOtherCluster
         && Stream.of(flags).anyMatch(flag -> flag == Flag.WHOLE || flag == Flag.EXACT);
@@ -110,6 +111,7 @@ public record Suggestions(
     return asRecover().filter(SuggestedRecover::hasOtherTargetPath).isPresent();
   }
 
+  /** Each flag is followed by a space. */
   private static String formatFlags(Flag... flags) {
     return Stream.of(flags).map(flag -> flag.option() + " ").collect(Collectors.joining());
   }
@@ -143,6 +145,7 @@ public record Suggestions(
     if (needsSourceCluster(flags)) {
       return NEEDS_SOURCE_CLUSTER_ADVICE;
     }
+    // Of these flags, only --overwrite can be combined with --to.
     if (hasOtherTargetPath() && !Stream.of(flags).allMatch(Flag.OVERWRITE::equals)) {
       return "you need %sinstead of --to, which writes to the original path."
           .formatted(formatFlags(flags));
@@ -169,7 +172,7 @@ public record Suggestions(
     return renderDerivedCommand(command ->
         command
             .recoverItems(List.of(secret))
-            .map(SuggestedRecover.class::cast)
+            .map(SuggestedRecover.class::cast) // Even an undo derives a recover here.
             .map(SuggestedRecover::withoutOptions));
   }
 
@@ -208,22 +211,19 @@ public record Suggestions(
 
   /** Suggests the running {@code undo} for only these paths, after the {@code adjustment}. */
   public String undoAdvice(List<FullPath> paths, UnaryOperator<SuggestedUndo> adjustment) {
-    Optional<SuggestedUndo> adjustedUndo = asUndo().map(adjustment);
-    return adjustedUndo
-        .flatMap(command -> command.limitedTo(paths, this::hasChangesBelow))
-        .flatMap(commandRenderer::render)
-        .map("run:"::concat)
-        .orElseGet(() ->
-            "run 'undo' from %s, with a --paths file that lists only that path%s."
-                .formatted(
-                    SafeText.quote(
-                        adjustedUndo.map(SuggestedUndo::snapshotArgument).orElse(snapshotArgument)),
-                    adjustedUndo
-                            .filter(command ->
-                                !Collections.disjoint(command.oldCredentialPaths(), paths))
-                            .isPresent()
-                        ? ", and --old-credentials"
-                        : ""));
+    Optional<SuggestedUndo> undo = asUndo().map(adjustment);
+    Optional<String> command =
+        undo.flatMap(all -> all.limitedTo(paths, this::hasChangesBelow))
+            .flatMap(commandRenderer::render);
+    if (command.isPresent()) {
+      return "run:" + command.get();
+    }
+
+    String from = undo.map(SuggestedUndo::snapshotArgument).orElse(snapshotArgument);
+    boolean revertsCredentials =
+        undo.isPresent() && !Collections.disjoint(undo.get().oldCredentialPaths(), paths);
+    return "run 'undo' from %s, with a --paths file that lists only that path%s."
+        .formatted(SafeText.quote(from), revertsCredentials ? ", and --old-credentials" : "");
   }
 
   public String undoUpToNowAdvice(List<FullPath> paths) {
@@ -245,7 +245,7 @@ public record Suggestions(
       return NEEDS_SOURCE_CLUSTER_ADVICE;
     }
     return commandRenderer
-        .render(SuggestedUndo.of("", Optional.empty(), List.of(prefix)))
+        .render(SuggestedUndo.interactive(List.of(prefix)))
         .filter(_ -> canSuggestInteractiveUndo)
         .map("run:"::concat)
         .orElse(

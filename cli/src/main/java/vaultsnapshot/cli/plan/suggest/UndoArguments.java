@@ -15,8 +15,9 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  *
  * @param paths the paths given with {@code --path}
  * @param lines the paths listed in the {@code --paths} file
- * @param revertsRun true if an earlier run listed all of those paths. Otherwise absent, so that the
- *     MACs of older plans stay valid
+ * @param oldCredentials the paths given with {@code --old-credentials}
+ * @param revertsRun true if the file lists only an earlier run's writes, to revert them. Otherwise
+ *     absent, so that the MACs of older plans stay valid
  */
 public record UndoArguments(
     List<String> paths,

@@ -95,7 +95,7 @@ final class FoldedSections {
     List<RowGroup> otherGroups = groupsSmallestFirst(section -> !section.isRisky());
     List<RowGroup> all = Stream.concat(riskyGroups.stream(), otherGroups.stream()).toList();
 
-    // Small groups come first in every section, so that a bulk change can't hide a single one.
+    // Tiny and small groups come first in every section, so that a bulk change can't hide them.
     expand(filterGroups(all, FoldedSections::isTiny), Detail.SUMMARIES);
     showFooters();
     expand(filterGroups(all, FoldedSections::isSmall), Detail.NAMES);
@@ -160,7 +160,8 @@ final class FoldedSections {
   /** Uses the remaining room for the beginning of each group that is too long to show in full. */
   private void showTruncatedGroups(List<RowGroup> candidates) {
     for (RowGroup group : candidates) {
-      // A single row can always show more of its details. A group would fall back to its names.
+      // A truncated group shows only names, which loses detail if it has already grown.
+      // A single row can always show more of its details.
       boolean canShowMore = group.size() == 1 || !detailByGroup.containsKey(group);
       if (freeLines() > 0 && canShowMore) {
         linesByGroup.put(group, group.renderTruncated(linesAvailableTo(group), layout));
