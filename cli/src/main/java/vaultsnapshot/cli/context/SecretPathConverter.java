@@ -18,10 +18,7 @@ public final class SecretPathConverter implements ITypeConverter<String> {
     return path.strip().replaceAll("^/+|/+$", "").replaceAll("/+", "/");
   }
 
-  /**
-   * Parses the paths of an optional positional parameter. They can't be parsed by a picocli
-   * converter, because picocli would hide the converter's error message for such a parameter.
-   */
+  /** For an optional positional parameter, where picocli would hide a converter's error. */
   public static List<String> parseAll(List<String> typedPaths) throws InvalidInputException {
     try {
       return typedPaths.stream().map(new SecretPathConverter()::convert).toList();

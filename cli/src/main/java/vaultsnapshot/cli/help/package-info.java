@@ -1,7 +1,4 @@
-/**
- * The help, version and shell completion commands, and the error messages for invalid arguments.
- * Start reading at {@code HelpOverview}.
- */
+/** Help, version, completion and argument errors. Start reading at {@code HelpOverview}. */
 @NullMarked
 package vaultsnapshot.cli.help;
 

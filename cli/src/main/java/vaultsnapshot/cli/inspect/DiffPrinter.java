@@ -46,10 +46,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.paths.PathCorrection;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 
-/**
- * Prints the results of {@code diff}: the changes to standard output, and everything else to
- * standard error.
- */
+/** Prints the changes of {@code diff} to standard output, and notes to standard error. */
 record DiffPrinter(
     CommandContext context,
     DiffScope scope,

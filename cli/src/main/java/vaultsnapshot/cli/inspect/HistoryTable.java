@@ -11,10 +11,7 @@ import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 
-/**
- * The result of {@code diff --since} on a terminal. It lists each interval between snapshots that
- * has changes or couldn't be fully compared.
- */
+/** The intervals of {@code diff --since} that have changes or gaps, as shown on a terminal. */
 final class HistoryTable {
   private static final int TIMES_WIDTH = 2 * "2026-12-24T09:23:00Z  ".length();
 

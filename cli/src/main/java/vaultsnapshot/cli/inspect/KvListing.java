@@ -24,10 +24,7 @@ final class KvListing {
   private long deletedCount;
   private boolean isEmpty = true;
 
-  /**
-   * A secret's path and its formatted output line. The batch holds these instead of whole secrets,
-   * which would survive young-generation garbage collections and grow the heap.
-   */
+  /** Whole secrets in the batch would survive young-generation collections and grow the heap. */
   private record Row(String path, String text) {}
 
   KvListing(CommandContext context, String namespacePrefix) {

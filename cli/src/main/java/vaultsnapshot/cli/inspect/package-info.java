@@ -1,7 +1,4 @@
-/**
- * The commands that inspect snapshots: {@code diff}, {@code kv}, {@code usage} and {@code open}.
- * Each has a class that is named after it. Start reading at {@code DiffCommand}.
- */
+/** The commands diff, kv, usage and open. Start reading at {@code DiffCommand}. */
 @NullMarked
 package vaultsnapshot.cli.inspect;
 

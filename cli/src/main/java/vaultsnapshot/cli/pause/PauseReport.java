@@ -16,10 +16,7 @@ import vaultsnapshot.recovery.pause.PausePlan;
 import vaultsnapshot.recovery.pause.PauseResult;
 import vaultsnapshot.recovery.pause.PauseRunner;
 
-/**
- * Tells the user how a pause ended, and saves the JSON record of the run next to the backup file
- * that the pause takes of the cluster.
- */
+/** Tells the user how a pause ended, and saves the run's record next to the pause's backup. */
 public final class PauseReport implements PauseRunner.Listener {
   private final CommandContext context;
   private final PausePlan plan;

@@ -16,10 +16,7 @@ import vaultsnapshot.recovery.access.AccessChange;
 import vaultsnapshot.recovery.access.SecretId;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
-/**
- * Describes whom an access change, such as a reverted policy or role, affects. The plans of {@code
- * recover}, {@code undo} and {@code restore} all use these texts.
- */
+/** Describes whom an access change, such as a reverted policy or role, affects. */
 public final class AccessTexts {
   private static final int MAX_LISTED_SECRET_IDS = 3;
 

@@ -81,7 +81,7 @@ public final class MergeSkipTexts {
       case LINK_TO_NAMESAKE ->
           "the group membership isn't recovered, because %s was deleted and replaced by a different %s with the same name"
               .formatted(
-                  renderer.suggestions().quotedPath(renderer.referencedPath()),
+                  renderer.quotedReferencedPath(),
                   isEntity(renderer.referencedPath()) ? "entity" : "group");
       case UNKNOWN_RECORD ->
           "the CLI doesn't know what this kind of storage entry is for, so it can't tell whether reverting it is safe";
@@ -284,14 +284,11 @@ public final class MergeSkipTexts {
   }
 
   private static String destroySecretIdsCommands(NoteRenderer renderer) {
-    String endpoint =
-        renderer
-            .suggestions()
-            .quotedPath(new FullPath(renderer.item().text() + "/secret-id-accessor/destroy"));
+    FullPath path = new FullPath(renderer.item().text() + "/secret-id-accessor/destroy");
+    String endpoint = renderer.suggestions().quotedPath(path);
     return renderer.note().values().stream()
         .map(accessor -> endpoint + " secret_id_accessor=" + SafeText.quote(accessor))
-        .map(arguments ->
-            renderer.suggestions().commandRenderer().namespacedVaultLine("write", arguments))
+        .map(arguments -> renderer.vaultCommand("write", arguments))
         .collect(Collectors.joining());
   }
 

@@ -26,7 +26,7 @@ import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 /**
  * Renders a note of a plan, which has only a code, paths and values, as a message. It also has the
  * helpers for such messages. Each {@code ...Advice} method returns the end of a sentence, such as
- * "run: ...". The <em>referenced</em> paths are the note's own, such as a missing mount.
+ * "run: ...". The <em>related</em> paths are the note's own, such as a missing mount.
  *
  * @param item the path under which the note is listed
  * @param itemsSharingMessage the paths of all items that share this message, so that one suggested
@@ -81,7 +81,7 @@ public record NoteRenderer(
         command -> command.recoverSnapshotPaths(note.paths(), flags), flags);
   }
 
-  /** Says how to recover the referenced paths in addition to the requested ones. */
+  /** Says how to recover the related paths in addition to the requested ones. */
   String includeReferencedAdvice() {
     return suggestions.recoverAdvice(command -> command.including(note.paths()));
   }
@@ -143,10 +143,7 @@ public record NoteRenderer(
         note.paths().stream().map(suggestions::quotedPath).toList(), ", ");
   }
 
-  /**
-   * Ends a sentence with the command that renames the note's entity or group, if there is one that
-   * works. Vault renames them only by their ID.
-   */
+  /** Ends a sentence, with a command if one works. Vault renames identities only by their ID. */
   String renameIdentityAdvice() {
     Optional<IdentityPath> identityPath = IdentityPath.parseIfByName(item.text());
     if (identityPath.isEmpty()
@@ -159,9 +156,8 @@ public record NoteRenderer(
     String idPathPrefix =
         suggestions.quotedPath(new FullPath(identity.mountPath() + identity.kind() + "/id/"));
     String nameArgument = SafeText.quote("name=" + identity.name().orElseThrow() + "-new");
-    return ":"
-        + vaultCommand(
-            "write", "%s\"$(%s)\" %s".formatted(idPathPrefix, readIdCommand, nameArgument));
+    String arguments = "%s\"$(%s)\" %s".formatted(idPathPrefix, readIdCommand, nameArgument);
+    return ":" + vaultCommand("write", arguments);
   }
 
   /** Only for values that can't come from the cluster, such as field names that the CLI defines. */

@@ -54,8 +54,7 @@ public final class NoticeTexts {
               .formatted(
                   renderer.quotedPaths(),
                   suggestions.undoAdvice(
-                      note.paths(),
-                      command -> command.withPeriod(note.valueAt(0), command.toArgument())));
+                      note.paths(), undo -> undo.withPeriod(note.valueAt(0), undo.toArgument())));
       case OUTDATED_ITEMS ->
           "Warning: This plan recreates %s with older values than a plan that you skipped. To get the newer values, exclude those paths here, and then %s"
               .formatted(renderer.abbreviatedPaths(), skippedPlanAdvice(renderer));

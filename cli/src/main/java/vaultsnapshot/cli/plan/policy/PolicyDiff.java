@@ -61,10 +61,7 @@ public final class PolicyDiff {
     return withoutDistantLines(sortRemovalsFirst(diff));
   }
 
-  /**
-   * Returns a diff of only the changed rules, each on one line with its path. Falls back to a
-   * line-by-line diff if a policy can't be split into rules.
-   */
+  /** Returns only the changed rules, or a line-by-line diff if a policy can't be split. */
   static List<String> diffRules(String oldPolicy, String newPolicy) {
     Optional<List<Rule>> oldRules = PolicyFormatter.splitIntoRules(oldPolicy);
     Optional<List<Rule>> newRules = PolicyFormatter.splitIntoRules(newPolicy);
@@ -97,10 +94,7 @@ public final class PolicyDiff {
     return rules.stream().map(rule -> Printable.escapeLine(rule.line())).toList();
   }
 
-  /**
-   * Returns whether the two policies also differ in whitespace: either an unchanged rule is laid
-   * out differently, or their first indented lines have different indentation.
-   */
+  /** Finds an unchanged rule with another layout, or a difference in the first indentation. */
   private static boolean isReformatted(List<Rule> oldRules, List<Rule> newRules) {
     Set<String> lines = oldRules.stream().map(Rule::line).collect(Collectors.toSet());
     Set<Rule> oldRuleSet = Set.copyOf(oldRules);
@@ -172,10 +166,9 @@ public final class PolicyDiff {
             case '-' -> Colour.RED;
             default -> Colour.NONE;
           };
-      splitToWidth(line.substring(2), maxColumns)
-          .forEach(part ->
-              renderedLines.add(
-                  new Line((indent + line.substring(0, 2) + part).stripTrailing(), colour)));
+      for (String part : splitToWidth(line.substring(2), maxColumns)) {
+        renderedLines.add(new Line((indent + line.substring(0, 2) + part).stripTrailing(), colour));
+      }
     }
     return renderedLines;
   }

@@ -20,20 +20,13 @@ import java.util.regex.Pattern;
  * lines of a long diff show what changes.
  */
 final class RulePairs {
-  /**
-   * The most unchanged values that a list in a changed rule shows. If there are more, all of them
-   * are replaced with their count. The limit exceeds the number of Vault's capabilities, so a list
-   * of capabilities is always shown in full.
-   */
+  /** More are replaced with their count. Vault has fewer capabilities, so those always show. */
   private static final int MAX_UNCHANGED_VALUES = 10;
 
   private static final String STRING_REGEX = "\"(?:\\\\.|[^\"\\\\])*+\"";
   private static final Pattern VALUE = Pattern.compile(STRING_REGEX + "|[\\w.+-]++");
 
-  /**
-   * Matches a bracketed list in a policy rule, and captures its contents. It also matches quoted
-   * strings, so that brackets inside a string aren't mistaken for a list.
-   */
+  /** Captures a list's contents. Strings match too, so that their brackets don't start a list. */
   private static final Pattern LIST_OR_STRING =
       Pattern.compile(STRING_REGEX + "|\\[((?:" + STRING_REGEX + "|[\\w.+, -])*+)]");
 

@@ -111,10 +111,10 @@ public final class PlanReader {
    */
   private static List<Note> parseNotices(List<NoteJson> entries) {
     List<Note> notes = parseNotes(entries);
-    if (!notes.stream()
-        .allMatch(
-            note -> note.code() instanceof PlanNotice || SnapshotWarning.isSnapshotWarning(note))) {
-      throw new JsonParseException("a notice has the code of another kind of note");
+    for (Note note : notes) {
+      if (!(note.code() instanceof PlanNotice || SnapshotWarning.isSnapshotWarning(note))) {
+        throw new JsonParseException("a notice has the code of another kind of note");
+      }
     }
     return notes;
   }

@@ -60,10 +60,7 @@ public record SavedPlan(
     JsonFile.write(file, json);
   }
 
-  /**
-   * Fails unless a plan can be saved to this file. An existing file must be empty or a saved plan,
-   * so that a wrong tab completion can't overwrite a snapshot or a key file.
-   */
+  /** Overwrites only a plan or an empty file, so a wrong tab completion can't destroy a key. */
   public static void requireWritable(Path file) throws InvalidInputException {
     if (SecretsInArguments.hasSecret(file.toString())) {
       throw new InvalidInputException(

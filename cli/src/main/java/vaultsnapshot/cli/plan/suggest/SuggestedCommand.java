@@ -48,10 +48,7 @@ public sealed interface SuggestedCommand extends CliCommand
     return recoverSnapshotPaths(items, flags);
   }
 
-  /**
-   * Returns a command that recovers the {@code missingPaths} paths. If possible, this is the same
-   * command with those paths added. Otherwise, it recovers only those paths.
-   */
+  /** Adds the paths to this command if possible, or else recovers only those paths. */
   default Optional<SuggestedCommand> including(List<FullPath> missingPaths) {
     return recoverSnapshotPaths(missingPaths);
   }

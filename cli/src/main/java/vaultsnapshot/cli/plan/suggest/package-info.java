@@ -1,7 +1,4 @@
-/**
- * Derives suggested commands from the running {@code recover} or {@code undo}. Start reading at
- * {@code SuggestedCommand}.
- */
+/** Derives suggested commands from the running one. Start at {@code SuggestedCommand}. */
 @NullMarked
 package vaultsnapshot.cli.plan.suggest;
 

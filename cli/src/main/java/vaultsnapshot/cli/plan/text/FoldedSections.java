@@ -86,10 +86,7 @@ final class FoldedSections {
     return new FoldedSections(sections, layout, maxHeight, 0);
   }
 
-  /**
-   * Hands out the free lines. Each step takes what fits and leaves the rest to the next, so the
-   * order of the steps is their priority.
-   */
+  /** Each step takes what fits and leaves the rest, so the order is their priority. */
   private void distributeFreeLines() {
     List<RowGroup> riskyGroups = groupsSmallestFirst(Section::isRisky);
     List<RowGroup> otherGroups = groupsSmallestFirst(section -> !section.isRisky());
@@ -126,10 +123,7 @@ final class FoldedSections {
     return group.size() <= MAX_SMALL_GROUP_ROWS;
   }
 
-  /**
-   * Returns whether a group's rows are worth reading one by one. Five secrets with different edits
-   * are, but ten that all lose the same field aren't.
-   */
+  /** Five secrets with different edits are worth reading. Ten that lose the same field aren't. */
   private static boolean hasIndividualChanges(RowGroup group) {
     return isTiny(group) || (isSmall(group) && !group.hasSameEdits());
   }
