@@ -40,9 +40,7 @@ public final class AwsProfileChoice {
     this.credentialProviders = new CredentialProviders(this.variables);
   }
 
-  /**
-   * Stores the values of {@code --profile} and {@code --region}. Call this before the command runs.
-   */
+  /** Call this with {@code --profile} and {@code --region} before the command runs. */
   public void useOptions(Optional<String> profile, Optional<String> region) {
     profileOption = profile;
     regionOption = region;
@@ -65,10 +63,7 @@ public final class AwsProfileChoice {
     return regionOption;
   }
 
-  /**
-   * Returns the user's {@code --profile} and {@code --region} options, each with a leading space,
-   * for a suggested command.
-   */
+  /** Returns {@code --profile} and {@code --region} as given, each with a leading space. */
   public String optionsToSuggest() {
     return profileOption.map(name -> " --profile " + Printable.shellWord(name)).orElse("")
         + regionOption.map(name -> " --region " + Printable.shellWord(name)).orElse("");
@@ -92,10 +87,7 @@ public final class AwsProfileChoice {
     return regionOption.or(variables::region).or(() -> profileRegion);
   }
 
-  /**
-   * Returns the Region from {@code --region}, the environment or the AWS profile, or else the
-   * Region of this EC2 instance.
-   */
+  /** Returns {@link #explicitRegion}, or else the Region of this EC2 instance. */
   public Optional<String> resolveRegion(Optional<String> samProfile) throws InvalidInputException {
     Optional<String> explicitRegion = explicitRegion(samProfile);
     if (explicitRegion.isPresent() || !variables.allowsInstanceMetadata()) {
@@ -113,8 +105,6 @@ public final class AwsProfileChoice {
   /**
    * Returns the session for a Region, without fetching credentials. All sessions of a profile share
    * their credentials, so STS is called in the Region of the profile's first session.
-   *
-   * @param samProfile the name of the AWS profile that samconfig.toml specifies, if any
    */
   public synchronized AwsSession session(Optional<String> samProfile, String region)
       throws InvalidInputException {

@@ -26,19 +26,13 @@ final class AwsVariables {
         .anyMatch(name -> name.startsWith(prefix) && get(name).isEmpty());
   }
 
-  /**
-   * Returns the value of an SDK setting. As in the SDK, its system property overrides its
-   * environment variable.
-   */
+  /** As in the SDK, a setting's system property overrides its environment variable. */
   Optional<String> get(SystemSetting setting) {
     return nonBlank(System.getProperty(setting.property()))
         .or(() -> get(setting.environmentVariable()));
   }
 
-  /**
-   * Returns the name of the AWS profile that the environment selects, or "default". As in SAM,
-   * AWS_DEFAULT_PROFILE overrides AWS_PROFILE.
-   */
+  /** As in SAM, AWS_DEFAULT_PROFILE overrides AWS_PROFILE. */
   String profile() {
     return get("AWS_DEFAULT_PROFILE")
         .or(() -> get(ProfileFileSystemSetting.AWS_PROFILE))
@@ -61,7 +55,6 @@ final class AwsVariables {
     return !Boolean.parseBoolean(get(SdkSystemSetting.AWS_EC2_METADATA_DISABLED).orElse("false"));
   }
 
-  /** Converts a file name to a path, expanding a leading {@code ~/}. */
   Path resolvePath(String name) {
     return HomeDirectory.configFile(name, variables);
   }

@@ -40,10 +40,7 @@ public final class CaBundle {
     return Optional.empty();
   }
 
-  /**
-   * Returns trust managers for the JVM's CAs plus the CA bundle, or nothing if no bundle is
-   * configured.
-   */
+  /** Trusts the CA bundle and the JVM's CAs. Returns nothing if no bundle is configured. */
   static Optional<TlsTrustManagersProvider> loadTrustManagers(
       AwsVariables variables, ProfileFiles files, String profile) throws InvalidInputException {
     Optional<String> variableValue = variables.get("AWS_CA_BUNDLE");
@@ -71,10 +68,7 @@ public final class CaBundle {
     }
   }
 
-  /**
-   * Returns trust managers for both the bundle's CAs and the JVM's. The JVM's trust store can hold
-   * a CA that the bundle lacks, such as that of an S3-compatible store.
-   */
+  /** The JVM can have a CA that the bundle lacks, such as that of an S3-compatible store. */
   private static TrustManager[] trustManagersWithJvmCas(List<X509Certificate> bundle)
       throws GeneralSecurityException, IOException {
     List<X509Certificate> cas = new ArrayList<>(bundle);

@@ -12,10 +12,7 @@ import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import vaultsnapshot.core.aws.AwsHttpClients;
 
-/**
- * The profile settings for every AWS client, including the clients that fetch the profile's
- * credentials.
- */
+/** The profile settings for every AWS client, including those that fetch credentials. */
 record ClientSettings(
     AwsVariables variables,
     ProfileFiles files,
@@ -31,8 +28,7 @@ record ClientSettings(
       B builder, Apache5HttpClient.Builder httpClientBuilder, AwsCredentialsProvider credentials) {
     new EmptyEndpointWorkaround(variables, files, profile).applyTo(builder);
     trustManagers.ifPresent(httpClientBuilder::tlsTrustManagersProvider);
-    // Pass the profile file and name, so that the SDK reads the profile's endpoints and its FIPS
-    // and dual-stack settings.
+    // The SDK reads the endpoints, and the FIPS and dual-stack settings, from this profile.
     ClientOverrideConfiguration existingOverrides = builder.overrideConfiguration();
     ClientOverrideConfiguration.Builder overrides =
         existingOverrides.toBuilder()
@@ -61,10 +57,7 @@ record ClientSettings(
         .map(Integer::valueOf);
   }
 
-  /**
-   * Returns a client without AWS credentials, for requests that authenticate with an SSO or OIDC
-   * token instead of a signature.
-   */
+  /** Builds a client for requests that carry an SSO or OIDC token instead of a signature. */
   <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C buildUnsignedClient(
       B builder) {
     return buildClient(builder, AwsHttpClients.builder(), AnonymousCredentialsProvider.create());

@@ -19,10 +19,7 @@ final class CredentialProviders {
     this.variables = variables;
   }
 
-  /**
-   * Returns the credentials of the profile in {@code settings}. Unlike the SDK's default chain,
-   * this never falls back to environment variables or this machine's IAM role.
-   */
+  /** Unlike the SDK's chain, this never falls back to variables or this machine's IAM role. */
   AwsCredentialsProvider forProfile(ClientSettings settings) {
     ProfileChain chain = ProfileChain.of(settings.files(), settings.profile());
     return cachedProvider(chain, settings)
@@ -37,7 +34,6 @@ final class CredentialProviders {
     return environmentProvider.orElseThrow();
   }
 
-  /** Returns whether the environment variables provide credentials without a profile. */
   boolean environmentHasCredentials() {
     return variables.accessKeys().isPresent() || hasWebIdentity();
   }

@@ -17,10 +17,7 @@ record EmptyEndpointWorkaround(AwsVariables variables, ProfileFiles files, Strin
   private static final String ENDPOINT_VARIABLE = "AWS_ENDPOINT_URL";
   private static final String ENDPOINT_SETTING = "endpoint_url";
 
-  /**
-   * Maps an SDK package name to the service's name in endpoint variables and the AWS config file,
-   * where the two differ.
-   */
+  /** The services whose name in variables and the config file isn't that of their SDK package. */
   private static final Map<String, String> SERVICE_NAMES_BY_PACKAGE =
       Map.of("secretsmanager", "secrets_manager", "ssooidc", "sso_oidc");
 

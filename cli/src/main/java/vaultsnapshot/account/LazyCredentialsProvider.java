@@ -22,7 +22,6 @@ final class LazyCredentialsProvider implements AwsCredentialsProvider {
    */
   private Optional<RuntimeException> firstFailure = Optional.empty();
 
-  /** Creates a provider that doesn't call {@code factory} until credentials are first requested. */
   LazyCredentialsProvider(Supplier<AwsCredentialsProvider> factory) {
     this.factory = factory;
   }

@@ -11,6 +11,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.services.sts.model.RegionDisabledException;
 import software.amazon.awssdk.services.sts.model.StsException;
+import vaultsnapshot.account.ProfileChain.Source;
 import vaultsnapshot.core.errors.AwsErrorResponse;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -46,13 +47,13 @@ final class LoginFailure {
   }
 
   static SdkClientException webIdentityError(RuntimeException failure) {
+    String cause = describeCause(Source.WEB_IDENTITY, Failures.causeChain(failure).getLast());
+    String advice =
+        connectionAdvice(failure)
+            .orElse("Correct or unset AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN.");
     return configurationError(
         "The web identity in your environment failed to provide AWS credentials: %s. %s"
-            .formatted(
-                describeCause(
-                    ProfileChain.Source.WEB_IDENTITY, Failures.causeChain(failure).getLast()),
-                connectionAdvice(failure)
-                    .orElse("Correct or unset AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN.")));
+            .formatted(cause, advice));
   }
 
   static SdkClientException explain(ProfileChain chain, RuntimeException failure) {
@@ -60,32 +61,25 @@ final class LoginFailure {
     if (causes.getLast() instanceof InvalidInputException invalidInput) {
       return SdkClientException.create(invalidInput.problems().getFirst(), invalidInput);
     }
-    return profileError(
-        chain.name(),
-        "failed to provide credentials: %s. %s"
-            .formatted(
-                describeCause(chain.lastProfile().source(), causes.getLast()),
-                connectionAdvice(failure).orElse(profileAdvice(chain, causes))));
+    String cause = describeCause(chain.lastProfile().source(), causes.getLast());
+    String advice = connectionAdvice(failure).orElse(profileAdvice(chain, causes));
+    return profileError(chain.name(), "failed to provide credentials: " + cause + ". " + advice);
   }
 
-  /**
-   * Returns whether an error means that STS is down or disabled in the Region, so that no
-   * credentials would work.
-   */
+  /** Returns whether STS is down or disabled in the Region, so that no credentials would work. */
   static boolean isStsUnavailable(Throwable cause) {
     return cause instanceof RegionDisabledException
         || (cause instanceof StsException error && error.statusCode() >= 500);
   }
 
-  private static String describeCause(ProfileChain.Source source, Throwable rootCause) {
-    // Don't show the JSON parser's message: it quotes its input, which can contain a secret access
-    // key.
+  private static String describeCause(Source source, Throwable rootCause) {
+    // The JSON parser's message quotes its input, which can contain a secret access key.
     if (rootCause.getClass().getName().contains(".jackson.")) {
       return "the credential data isn't valid JSON";
     }
     String text =
         switch (rootCause) {
-          case NoSuchFileException _ when source == ProfileChain.Source.IDENTITY_CENTER ->
+          case NoSuchFileException _ when source == Source.IDENTITY_CENTER ->
               "you aren't logged in";
           case NoSuchFileException missingFile ->
               "the file " + missingFile.getFile() + " doesn't exist";
@@ -113,13 +107,23 @@ final class LoginFailure {
   }
 
   private static String profileAdvice(ProfileChain chain, List<Throwable> causes) {
-    // Don't suggest logging in again after an error from STS. Such an error means that the source
-    // profile's login worked, and only assuming the role failed.
-    return loginAdvice(chain)
-        .filter(_ -> causes.stream().noneMatch(StsException.class::isInstance))
-        .orElse(
-            "Check the profile's access keys and role. To test it, run: aws sts get-caller-identity"
-                + profileOption(chain.name()));
+    String generalAdvice =
+        "Check the profile's access keys and role. To test it, run: aws sts get-caller-identity"
+            + profileOption(chain.name());
+    // An error from STS means that the login worked, and only assuming the role failed.
+    if (causes.stream().anyMatch(StsException.class::isInstance)) {
+      return generalAdvice;
+    }
+
+    String name = chain.lastProfile().profile();
+    return switch (chain.lastProfile().source()) {
+      case IDENTITY_CENTER -> "To log in, run: aws sso login" + profileOption(name);
+      case CONSOLE_LOGIN -> "To log in, run: aws login" + profileOption(name);
+      case PROCESS ->
+          "The profile '%s' gets its credentials from an external tool. Log in to that tool, or correct credential_process in your AWS config file."
+              .formatted(name);
+      default -> generalAdvice;
+    };
   }
 
   private static boolean isNetworkFailure(Throwable cause) {
@@ -127,19 +131,6 @@ final class LoginFailure {
         || cause instanceof UnknownHostException
         || cause instanceof InterruptedIOException
         || cause instanceof SSLException;
-  }
-
-  private static Optional<String> loginAdvice(ProfileChain chain) {
-    String name = chain.lastProfile().profile();
-    return switch (chain.lastProfile().source()) {
-      case IDENTITY_CENTER -> Optional.of("To log in, run: aws sso login" + profileOption(name));
-      case CONSOLE_LOGIN -> Optional.of("To log in, run: aws login" + profileOption(name));
-      case PROCESS ->
-          Optional.of(
-              "The profile '%s' gets its credentials from an external tool. Log in to that tool, or correct credential_process in your AWS config file."
-                  .formatted(name));
-      default -> Optional.empty();
-    };
   }
 
   private static String profileOption(String profile) {

@@ -64,7 +64,7 @@ final class MfaCredentialsProvider implements AwsCredentialsProvider {
     sourceProvider.resolveCredentials();
     AssumeRoleRequest.Builder request = requestWithoutCode.toBuilder();
     // Without a terminal, try without a code, because not every role requires MFA.
-    Optional<String> code = askForCode(mfaSerial);
+    Optional<String> code = askForCode();
     code.ifPresent(typedCode -> request.serialNumber(mfaSerial).tokenCode(typedCode));
     try {
       return sts.assumeRole(request.build()).credentials();
@@ -84,7 +84,7 @@ final class MfaCredentialsProvider implements AwsCredentialsProvider {
     }
   }
 
-  private static Optional<String> askForCode(String mfaSerial) {
+  private Optional<String> askForCode() {
     try (RandomAccessFile terminal = new RandomAccessFile(TERMINAL_DEVICE, "rw")) {
       String typedCode = "";
       while (typedCode != null && !typedCode.strip().matches("\\d{6}")) {

@@ -45,12 +45,8 @@ record ProfileChain(String name, List<Link> links) {
         break;
       }
       links.add(link);
-      nextProfile =
-          usesRole
-              ? profile
-                  .property(ProfileProperty.SOURCE_PROFILE)
-                  .flatMap(files.mergedFile()::profile)
-              : Optional.empty();
+      Optional<String> sourceName = profile.property(ProfileProperty.SOURCE_PROFILE);
+      nextProfile = usesRole ? sourceName.flatMap(files.mergedFile()::profile) : Optional.empty();
     }
     return new ProfileChain(name, List.copyOf(links));
   }
@@ -59,17 +55,12 @@ record ProfileChain(String name, List<Link> links) {
     return links.isEmpty() ? new Link(name, Source.NONE) : links.getFirst();
   }
 
-  /**
-   * Returns the last profile in the chain, which provides the initial credentials and is the
-   * profile that the user logs in to.
-   */
+  /** Returns the profile that provides the initial credentials, and that the user logs in to. */
   Link lastProfile() {
     return links.isEmpty() ? first() : links.getLast();
   }
 
-  /**
-   * Returns the chain without its first profile, or nothing if no {@code source_profile} follows.
-   */
+  /** Returns the chain without its first profile, or nothing if that has no source profile. */
   Optional<ProfileChain> sourceChain() {
     return links.size() < 2
         ? Optional.empty()
@@ -77,17 +68,14 @@ record ProfileChain(String name, List<Link> links) {
   }
 
   private static Source sourceOf(ProfileFiles files, Profile profile) {
+    Optional<Profile> inCredentialsFile = files.credentialsFile().profile(profile.name());
     if (hasAnySetting(profile, ProfileProperty.ROLE_ARN)
         && hasAnySetting(profile, ProfileProperty.WEB_IDENTITY_TOKEN_FILE)) {
       return Source.WEB_IDENTITY;
     } else if (hasAnySetting(
         profile, ProfileProperty.SSO_ACCOUNT_ID, ProfileProperty.SSO_ROLE_NAME)) {
       return Source.IDENTITY_CENTER;
-    } else if (files
-        .credentialsFile()
-        .profile(profile.name())
-        .flatMap(AccessKeys::toCredentials)
-        .isPresent()) {
+    } else if (inCredentialsFile.flatMap(AccessKeys::toCredentials).isPresent()) {
       return Source.CREDENTIALS_FILE;
     } else if (hasAnySetting(profile, ProfileProperty.LOGIN_SESSION)) {
       return Source.CONSOLE_LOGIN;
@@ -97,8 +85,7 @@ record ProfileChain(String name, List<Link> links) {
         || hasAnySetting(profile, ProfileProperty.AWS_SESSION_TOKEN)) {
       return Source.CONFIG_FILE;
     }
-    // An incomplete SSO or role configuration must fail instead of falling back to this machine's
-    // IAM role.
+    // An incomplete SSO or role profile must fail, and not fall back to this machine's IAM role.
     if (hasAnySetting(profile, "sso_session", ProfileProperty.SSO_START_URL)) {
       return Source.IDENTITY_CENTER;
     }

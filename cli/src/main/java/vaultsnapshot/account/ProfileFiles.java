@@ -64,10 +64,8 @@ record ProfileFiles(ProfileFile mergedFile, ProfileFile credentialsFile) {
         result.append(line);
       } else if (setting.matches()) {
         settingIndent = indent;
-        result
-            .append(setting.group(1).toLowerCase(Locale.ROOT))
-            .append(" =")
-            .append(setting.group(2));
+        String name = setting.group(1).toLowerCase(Locale.ROOT);
+        result.append(name).append(" =").append(setting.group(2));
       } else {
         settingIndent = content.startsWith("[") ? Integer.MAX_VALUE : indent;
         result.append(content);

@@ -1,5 +1,7 @@
 package vaultsnapshot.account;
 
+import static vaultsnapshot.account.LoginFailure.profileError;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -36,11 +38,7 @@ import vaultsnapshot.core.aws.AwsHttpClients;
 record SdkProviders(AwsVariables variables, ClientSettings settings) {
   private static final String SESSION_NAME = "vault-snapshot";
 
-  /**
-   * Creates the credential provider for one profile in a chain of source profiles.
-   *
-   * @param sourceProvider the credentials of the profile's source profile, if it has one
-   */
+  /** Creates a profile's provider. {@code sourceProvider} is that of its source profile, if any. */
   AwsCredentialsProvider forProfile(
       ProfileChain.Link link, Optional<AwsCredentialsProvider> sourceProvider) {
     Profile profile = settings.files().mergedFile().profile(link.profile()).orElseThrow();
@@ -118,13 +116,13 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
       Profile role, Optional<AwsCredentialsProvider> sourceProvider) {
     Optional<String> credentialSource = role.property(ProfileProperty.CREDENTIAL_SOURCE);
     if (credentialSource.isPresent() == role.property(ProfileProperty.SOURCE_PROFILE).isPresent()) {
-      throw LoginFailure.profileError(
+      throw profileError(
           role.name(),
           "has a role_arn, so it needs exactly one of source_profile and credential_source.");
     }
     if (credentialSource.isEmpty()) {
       return sourceProvider.orElseThrow(() ->
-          LoginFailure.profileError(
+          profileError(
               role.name(),
               "has a source_profile that doesn't exist, or is circular. Correct it in your AWS config file."));
     }
@@ -136,11 +134,11 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
               variables
                   .accessKeys()
                   .orElseThrow(() ->
-                      LoginFailure.profileError(
+                      profileError(
                           role.name(),
                           "needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, which aren't set.")));
       default ->
-          throw LoginFailure.profileError(
+          throw profileError(
               role.name(),
               "has an unknown credential_source. Use Environment, Ec2InstanceMetadata or EcsContainer.");
     };
@@ -168,7 +166,7 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
             ? settings.files().mergedFile().getSection("sso-session", ssoSessionName.get())
             : Optional.of(profile);
     if (ssoSection.isEmpty()) {
-      throw LoginFailure.profileError(
+      throw profileError(
           profile.name(), "has an sso_session that doesn't exist. Run: aws configure sso");
     }
     ClientSettings regionalSettings =
@@ -188,10 +186,7 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
         .build();
   }
 
-  /**
-   * Returns the cached SSO token of a legacy profile, which has no {@code sso_session}. It uses the
-   * SDK's internal classes, because there is no public API for this.
-   */
+  /** Uses the SDK's internals: no public API reads the token of a profile without sso_session. */
   private SdkTokenProvider legacyTokenProvider(String startUrl) {
     String cacheDirectory = variables.resolvePath("~/.aws/sso/cache").toString();
     return new SsoAccessTokenProvider(
@@ -214,13 +209,13 @@ record SdkProviders(AwsVariables variables, ClientSettings settings) {
     return StaticCredentialsProvider.create(
         AccessKeys.toCredentials(profile)
             .orElseThrow(() ->
-                LoginFailure.profileError(
+                profileError(
                     profile.name(), "needs both aws_access_key_id and aws_secret_access_key.")));
   }
 
   private static String requireSetting(Profile profile, String setting) {
     return profile
         .property(setting)
-        .orElseThrow(() -> LoginFailure.profileError(profile.name(), "has no " + setting + "."));
+        .orElseThrow(() -> profileError(profile.name(), "has no " + setting + "."));
   }
 }

@@ -20,11 +20,7 @@ import vaultsnapshot.vault.VaultVariables;
 /** Checks what all commands have in common, and applies their shared options to the context. */
 record CommandPreparation(CommandContext context, ParseResult parseResult) {
 
-  /**
-   * Prepares the parsed command to run.
-   *
-   * @throws ParameterException if the line or the variables are invalid
-   */
+  /** Throws a {@link ParameterException} if the command line or the variables are invalid. */
   void checkAndApply(AwsOptions awsOptions) throws IOException {
     refuseValueAfterVersion();
     refuseMisreadOptions();

@@ -48,10 +48,7 @@ final class JsonOutput {
     failureMessage = Optional.of(message);
   }
 
-  /**
-   * Returns the command's buffered output. If the command failed, the result is always a single
-   * JSON object with an {@code error} field.
-   */
+  /** Returns the buffered output. After a failure, it is one JSON object with an error field. */
   String text(int exitCode, SecretsInArguments secrets) {
     if (exitCode == ExitCode.SUCCESS) {
       return document.toString(UTF_8);

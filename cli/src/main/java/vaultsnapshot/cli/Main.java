@@ -24,7 +24,6 @@ public final class Main {
 
   private Main() {}
 
-  /** Runs one command and ends the process with its exit code. */
   public static void main(String... arguments) {
     CheckedStandardOutput output = new CheckedStandardOutput();
     PrintStream out = new SafeOutput(new RedirectedOutput(output, 1));
@@ -71,10 +70,7 @@ public final class Main {
     System.setProperty("aws.sharedCredentialsFile", "/dev/null");
   }
 
-  /**
-   * Returns whether the command needs the native crypto provider. Help, version and completion
-   * don't, and start faster without it.
-   */
+  /** Help, version and completion start faster without the native crypto provider. */
   private static boolean needsCrypto(List<String> arguments) {
     return !arguments.isEmpty()
         && !HELP_COMMANDS.contains(arguments.getFirst())

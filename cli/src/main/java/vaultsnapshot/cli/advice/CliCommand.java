@@ -13,7 +13,6 @@ public interface CliCommand {
    */
   Optional<List<String>> words(String namespace);
 
-  /** Returns the same command with more options at its end. */
   default CliCommand withOptions(List<String> options) {
     return namespace ->
         words(namespace).map(words -> Stream.concat(words.stream(), options.stream()).toList());

@@ -1,5 +1,11 @@
 package vaultsnapshot.cli.advice;
 
+import static vaultsnapshot.cli.advice.CommandRenderer.InheritedSetting.HISTORY;
+import static vaultsnapshot.cli.advice.CommandRenderer.InheritedSetting.NAMESPACE;
+import static vaultsnapshot.cli.advice.CommandRenderer.InheritedSetting.PARALLELISM;
+import static vaultsnapshot.cli.advice.CommandRenderer.InheritedSetting.SHARED_OPTIONS;
+import static vaultsnapshot.cli.advice.CommandRenderer.InheritedSetting.SPARE_KEY;
+
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,27 +62,13 @@ public record CommandRenderer(
   public static Set<InheritedSetting> inheritedBy(String command) {
     return switch (command) {
       case "recover" -> Set.of(InheritedSetting.values());
-      case "undo" ->
-          Set.of(
-              InheritedSetting.SHARED_OPTIONS,
-              InheritedSetting.HISTORY,
-              InheritedSetting.PARALLELISM,
-              InheritedSetting.NAMESPACE);
-      case "diff", "kv" ->
-          Set.of(
-              InheritedSetting.SHARED_OPTIONS,
-              InheritedSetting.HISTORY,
-              InheritedSetting.SPARE_KEY,
-              InheritedSetting.NAMESPACE);
-      case "verify", "usage", "open", "restore" ->
-          Set.of(
-              InheritedSetting.SHARED_OPTIONS,
-              InheritedSetting.HISTORY,
-              InheritedSetting.SPARE_KEY);
-      case "list" -> Set.of(InheritedSetting.SHARED_OPTIONS, InheritedSetting.HISTORY);
-      case "show" -> Set.of(InheritedSetting.NAMESPACE);
+      case "undo" -> Set.of(SHARED_OPTIONS, HISTORY, PARALLELISM, NAMESPACE);
+      case "diff", "kv" -> Set.of(SHARED_OPTIONS, HISTORY, SPARE_KEY, NAMESPACE);
+      case "verify", "usage", "open", "restore" -> Set.of(SHARED_OPTIONS, HISTORY, SPARE_KEY);
+      case "list" -> Set.of(SHARED_OPTIONS, HISTORY);
+      case "show" -> Set.of(NAMESPACE);
       case "raft", "end-pause" -> Set.of();
-      default -> Set.of(InheritedSetting.SHARED_OPTIONS);
+      default -> Set.of(SHARED_OPTIONS);
     };
   }
 
@@ -104,15 +96,19 @@ public record CommandRenderer(
 
   /** Returns a renderer for the running command's own words, which already have its options. */
   static CommandRenderer withoutOptions(CommandContext context) {
+    return withoutOptions(context.namespace(), of(context).addresses());
+  }
+
+  private static CommandRenderer withoutOptions(String namespace, Map<String, String> addresses) {
     return new CommandRenderer(
         CommandContext.programName(),
-        context.namespace(),
-        of(context).addresses(),
+        namespace,
+        addresses,
         /* alwaysNamesCluster= */ false,
-        "",
-        "",
+        /* sharedOptions= */ "",
+        /* historyOption= */ "",
         ParallelCalls.DEFAULT_THREADS,
-        Optional.empty());
+        /* spareKeyFile= */ Optional.empty());
   }
 
   /** Returns a renderer that carries over nothing from the running command. */
@@ -120,21 +116,16 @@ public record CommandRenderer(
     return withoutInheritedSettings("");
   }
 
-  /** Returns a renderer for this namespace that carries over nothing from the running command. */
   public static CommandRenderer withoutInheritedSettings(String namespace) {
-    return new CommandRenderer(
-        CommandContext.programName(),
-        namespace,
-        Map.of(),
-        /* alwaysNamesCluster= */ false,
-        "",
-        "",
-        ParallelCalls.DEFAULT_THREADS,
-        Optional.empty());
+    return withoutOptions(namespace, /* addresses= */ Map.of());
   }
 
   /** Returns a renderer for commands that may be run much later, or in another shell. */
   public CommandRenderer withExplicitCluster() {
+    return withExplicitCluster(namespace, addresses);
+  }
+
+  private CommandRenderer withExplicitCluster(String namespace, Map<String, String> addresses) {
     return new CommandRenderer(
         program,
         namespace,
@@ -154,34 +145,15 @@ public record CommandRenderer(
     Map<String, String> newAddresses =
         (addresses.isEmpty() ? Stream.of("VAULT_ADDR") : addresses.keySet().stream())
             .collect(Collectors.toMap(name -> name, _ -> address.toString()));
-    return new CommandRenderer(
-        program,
-        namespace,
-        newAddresses,
-        /* alwaysNamesCluster= */ true,
-        sharedOptions,
-        historyOption,
-        parallelism,
-        spareKeyFile);
+    return withExplicitCluster(namespace, newAddresses);
   }
 
   /** Returns a renderer for commands whose paths start at the root namespace. */
   public CommandRenderer inRootNamespace() {
-    return new CommandRenderer(
-        program,
-        "",
-        addresses,
-        /* alwaysNamesCluster= */ true,
-        sharedOptions,
-        historyOption,
-        parallelism,
-        spareKeyFile);
+    return withExplicitCluster(/* namespace= */ "", addresses);
   }
 
-  /**
-   * Returns the command as a line to paste, or nothing if one of its paths can't be expressed as a
-   * command-line argument.
-   */
+  /** Returns a line to paste, or nothing if a path can't be expressed as an argument. */
   public Optional<String> render(CliCommand command) {
     return command.words(namespace).map(this::line);
   }
@@ -207,11 +179,10 @@ public record CommandRenderer(
   public String inline(List<String> arguments) {
     Set<InheritedSetting> inheritedSettings = inheritedBy(arguments.getFirst());
     List<String> words = new ArrayList<>(arguments);
-    if (spareKeyFile.isPresent() && inheritedSettings.contains(InheritedSetting.SPARE_KEY)) {
+    if (spareKeyFile.isPresent() && inheritedSettings.contains(SPARE_KEY)) {
       words.addAll(List.of("--spare-key", spareKeyFile.get().toString()));
     }
-    if (parallelism != ParallelCalls.DEFAULT_THREADS
-        && inheritedSettings.contains(InheritedSetting.PARALLELISM)) {
+    if (parallelism != ParallelCalls.DEFAULT_THREADS && inheritedSettings.contains(PARALLELISM)) {
       words.addAll(List.of("--parallelism", Integer.toString(parallelism)));
     }
     return "%s%s %s%s%s"
@@ -219,8 +190,8 @@ public record CommandRenderer(
             variablesFor(arguments),
             program,
             words.stream().map(SafeText::quote).collect(Collectors.joining(" ")),
-            inheritedSettings.contains(InheritedSetting.HISTORY) ? historyOption : "",
-            inheritedSettings.contains(InheritedSetting.SHARED_OPTIONS) ? sharedOptions : "");
+            inheritedSettings.contains(HISTORY) ? historyOption : "",
+            inheritedSettings.contains(SHARED_OPTIONS) ? sharedOptions : "");
   }
 
   /**
@@ -232,7 +203,7 @@ public record CommandRenderer(
         alwaysNamesCluster
             || arguments.stream().anyMatch(word -> word.matches("(-y|--yes|--confirm)(=.*)?"));
     Map<String, String> variables = new TreeMap<>(namesCluster ? addresses : Map.of());
-    if (inheritedBy(arguments.getFirst()).contains(InheritedSetting.NAMESPACE)
+    if (inheritedBy(arguments.getFirst()).contains(NAMESPACE)
         && (namesCluster || !namespace.isEmpty())) {
       // An empty value wouldn't override BAO_NAMESPACE.
       variables.put("VAULT_NAMESPACE", namespace.isEmpty() ? "root" : namespace);
@@ -264,11 +235,7 @@ public record CommandRenderer(
         .orElseGet(() -> line(startCommand("diff", "--since", "7d")));
   }
 
-  /**
-   * Returns the command that compares two snapshots.
-   *
-   * @param toSnapshot the second snapshot, or empty to compare with the running cluster
-   */
+  /** Returns a {@code diff}. Without {@code toSnapshot}, it compares with the running cluster. */
   public String diffLine(String fromSnapshot, Optional<String> toSnapshot, List<String> options) {
     CommandWords words = startCommand("diff").addFile(fromSnapshot);
     toSnapshot.ifPresent(words::addFile);
@@ -327,17 +294,14 @@ public record CommandRenderer(
     Optional<IdentityPath> identity = IdentityPath.parseIfByName(owner.text());
     FullPath alias =
         identity
-            .map(identityPath ->
-                new FullPath(identityPath.mountPath() + identityPath.kind() + "-alias/id/ALIAS_ID"))
+            .map(path -> new FullPath(path.mountPath() + path.kind() + "-alias/id/ALIAS_ID"))
             .orElse(owner);
+    String deleteLine = namespacedVaultLine("delete", quotedPath(alias));
     if (identity.isEmpty() || UrlPaths.worksInCommand(owner.text())) {
-      return namespacedVaultLine("read -format=json", quotedPath(owner))
-          + namespacedVaultLine("delete", quotedPath(alias));
+      return namespacedVaultLine("read -format=json", quotedPath(owner)) + deleteLine;
     }
     FullPath lookup = new FullPath(identity.get().mountPath() + "lookup/" + identity.get().kind());
-    String name = "name=" + identity.get().name().orElseThrow();
-    return namespacedVaultLine(
-            "write -format=json", quotedPath(lookup) + " " + SafeText.quote(name))
-        + namespacedVaultLine("delete", quotedPath(alias));
+    String name = SafeText.quote("name=" + identity.get().name().orElseThrow());
+    return namespacedVaultLine("write -format=json", quotedPath(lookup) + " " + name) + deleteLine;
   }
 }

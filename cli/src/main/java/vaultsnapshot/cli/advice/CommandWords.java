@@ -34,17 +34,12 @@ public final class CommandWords {
     return this;
   }
 
-  /**
-   * Adds a file name or another argument that selects a snapshot. Prepends "./" if the parser would
-   * misread its first character.
-   */
+  /** Adds a file name or another snapshot argument, with "./" if the parser would misread it. */
   public CommandWords addFile(String name) {
     return add(MISREAD_START.matcher(name).lookingAt() ? "./" + name : name);
   }
 
-  /**
-   * Adds an option, and attaches its value if the parser would misread that as a word of its own.
-   */
+  /** Adds an option, and attaches its value with "=" if the parser would misread it. */
   public CommandWords addOption(String name, String value) {
     return MISREAD_START.matcher(value).lookingAt() ? add(name + "=" + value) : add(name, value);
   }
@@ -59,16 +54,12 @@ public final class CommandWords {
     return add(word);
   }
 
-  /** Adds the option once for each path. */
   public CommandWords addOptionPerPath(String option, Collection<FullPath> paths) {
     paths.stream().sorted().forEach(path -> add(option).addPath(path));
     return this;
   }
 
-  /**
-   * Returns the arguments, or nothing if the CLI would parse one of the added paths as a different
-   * path.
-   */
+  /** Returns the arguments, or nothing if the CLI would parse an added path as another path. */
   public Optional<List<String>> toListIfTypeable() {
     return Optional.of(List.copyOf(words)).filter(_ -> isTypeable);
   }

@@ -94,7 +94,6 @@ public record RawCommandLine(CommandSpec command, List<String> words) {
     return replace(index, index);
   }
 
-  /** Removes an option and its value. */
   public RawCommandLine withoutOption(String option) {
     List<String> keptWords = new ArrayList<>();
     for (int i = 0; i < words.size(); i++) {
@@ -105,7 +104,6 @@ public record RawCommandLine(CommandSpec command, List<String> words) {
     return new RawCommandLine(command, keptWords);
   }
 
-  /** Returns the same line, but one that only shows its plan. */
   public RawCommandLine asDryRun() {
     RawCommandLine line = withoutOption("--dry-run");
     int end = line.endOfOptions();
@@ -122,7 +120,6 @@ public record RawCommandLine(CommandSpec command, List<String> words) {
     return quoted.equals(word) ? "'" + word + "'" : quoted;
   }
 
-  /** Returns a refusal that ends with this line, as the one that was probably meant. */
   public InvalidInputException errorWithSuggestion(String problem, CommandContext context) {
     return new InvalidInputException(problem + probablyMeantAdvice(context));
   }

@@ -10,7 +10,6 @@ import vaultsnapshot.recovery.recover.model.RecoveryRequest;
 /** What the user has decided at a {@link Menu}. */
 public sealed interface Answer {
 
-  /** An answer without arguments. */
   enum Simple implements Answer {
     YES,
     NO,
@@ -24,11 +23,7 @@ public sealed interface Answer {
   /** The user wants to see another plan instead. */
   sealed interface OtherPlan extends Answer, ReviewOutcome {}
 
-  /**
-   * The user wants to search these snapshots.
-   *
-   * @param hasTime whether the user typed the time at which they start
-   */
+  /** The user wants to search these snapshots, which a typed time, if any, has already limited. */
   record OlderSearch(OlderSnapshots snapshots, boolean hasTime) implements OtherPlan {
 
     /** Returns the snapshot that {@code --snapshot} would select for the typed time. */

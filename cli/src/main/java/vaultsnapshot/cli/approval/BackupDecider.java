@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import vaultsnapshot.cli.context.Deadlines;
-import vaultsnapshot.cli.plan.PlanReport;
+import vaultsnapshot.cli.plan.PlanReport.BackupDecision;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.http.VaultException;
@@ -15,16 +15,12 @@ import vaultsnapshot.recovery.cluster.PermissionCheck;
 import vaultsnapshot.recovery.plan.Plan;
 import vaultsnapshot.recovery.plan.PlannedChange;
 
-/**
- * Decides whether a plan gets a backup. A token that can't take one must still be able to run the
- * plan.
- */
+/** Decides whether a plan gets a backup. A token that can't take one may still run the plan. */
 public final class BackupDecider {
   private final CliClusterConnection access;
   private final boolean skipsBackup;
   private final Task<TokenStatus> tokenStatus = Task.memoize(this::lookUpToken);
-  private final Task<PlanReport.BackupDecision> backupIfPermitted =
-      Task.memoize(this::decideByPermission);
+  private final Task<BackupDecision> backupIfPermitted = Task.memoize(this::decideByPermission);
 
   BackupDecider(CliClusterConnection access, boolean skipsBackup) {
     this.access = access;
@@ -44,19 +40,14 @@ public final class BackupDecider {
     return readTokenStatus().hasUseLimit() || readTokenStatus().equals(TokenStatus.UNKNOWN);
   }
 
-  Optional<PlanReport.BackupDecision> decideFor(Plan plan)
-      throws IOException, InterruptedException {
+  Optional<BackupDecision> decideFor(Plan plan) throws IOException, InterruptedException {
     if (!plan.replacesData()) {
       return Optional.empty();
     }
     if (plan.changes().stream().anyMatch(PlannedChange::needsPause)) {
-      return Optional.of(
-          skipsBackup
-              ? PlanReport.BackupDecision.ONLY_IN_PAUSE
-              : PlanReport.BackupDecision.WILL_BE_TAKEN);
+      return Optional.of(skipsBackup ? BackupDecision.ONLY_IN_PAUSE : BackupDecision.WILL_BE_TAKEN);
     }
-    return Optional.of(
-        skipsBackup ? PlanReport.BackupDecision.SKIPPED_BY_USER : backupIfPermitted.run());
+    return Optional.of(skipsBackup ? BackupDecision.SKIPPED_BY_USER : backupIfPermitted.run());
   }
 
   private TokenStatus lookUpToken() throws IOException, InterruptedException {
@@ -67,36 +58,33 @@ public final class BackupDecider {
     }
   }
 
-  private PlanReport.BackupDecision decideByPermission() throws IOException, InterruptedException {
+  private BackupDecision decideByPermission() throws IOException, InterruptedException {
     if (tokenMayRunOutOfUses()) {
       return readTokenStatus().hasUseLimit()
-          ? PlanReport.BackupDecision.TOKEN_HAS_USE_LIMIT
-          : PlanReport.BackupDecision.TOKEN_LOOKUP_FAILED;
+          ? BackupDecision.TOKEN_HAS_USE_LIMIT
+          : BackupDecision.TOKEN_LOOKUP_FAILED;
     }
     if (!readTokenStatus().namespace().isEmpty()) {
-      return PlanReport.BackupDecision.DENIED;
+      return BackupDecision.DENIED;
     }
     try {
-      JsonObject response =
-          access
-              .api()
-              .inNamespace("")
-              .write("sys/capabilities-self", Json.of("path", PermissionCheck.SNAPSHOT_PATH));
+      JsonObject body = Json.of("path", PermissionCheck.SNAPSHOT_PATH);
+      JsonObject response = access.api().inNamespace("").write("sys/capabilities-self", body);
       return Collections.disjoint(Json.texts(response, "capabilities"), List.of("root", "read"))
-          ? PlanReport.BackupDecision.DENIED
+          ? BackupDecision.DENIED
           : decideByActiveNode();
     } catch (VaultException checkFailure) {
-      return PlanReport.BackupDecision.TOKEN_LOOKUP_FAILED;
+      return BackupDecision.TOKEN_LOOKUP_FAILED;
     }
   }
 
   /** A standby forwards writes, but only the active node serves a current snapshot. */
-  private PlanReport.BackupDecision decideByActiveNode() throws InterruptedException {
+  private BackupDecision decideByActiveNode() throws InterruptedException {
     try {
       access.vault().withDeadline(Deadlines.forLookup()).findActiveNode();
-      return PlanReport.BackupDecision.WILL_BE_TAKEN;
+      return BackupDecision.WILL_BE_TAKEN;
     } catch (VaultException unreachable) {
-      return PlanReport.BackupDecision.NO_ACTIVE_NODE;
+      return BackupDecision.NO_ACTIVE_NODE;
     }
   }
 }

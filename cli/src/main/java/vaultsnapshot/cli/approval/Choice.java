@@ -14,7 +14,6 @@ import java.util.Optional;
  */
 public record Choice(String label, String keywordPattern, Action action) {
 
-  /** What an option does. */
   @FunctionalInterface
   public interface Action {
     /**

@@ -41,7 +41,7 @@ public record CliClusterConnection(
     Task<ServingAddress> servingAddress)
     implements ClusterConnection {
 
-  /** Creates an access that chooses its address on first use, and keeps it for the whole run. */
+  /** Creates a connection that chooses its address on first use, and keeps it for the run. */
   public CliClusterConnection(
       CommandContext context,
       ScriptInput input,

@@ -4,11 +4,8 @@ package vaultsnapshot.cli.approval;
  * Decides which questions a run of {@code recover} or {@code undo} may ask. Scripts pipe in their
  * answers, so allowing a new question without a terminal would break them.
  *
- * <p>{@code hasYesOption}, {@code hasConfirmOption}, {@code hasJsonOption} and {@code hasOutOption}
- * say whether the command-line option of that name was given.
- *
  * @param isDryRun whether {@code --dry-run} or {@code --out} was given
- * @param appliesSavedPlan whether the run applies a saved plan ({@code --plan})
+ * @param appliesSavedPlan whether {@code --plan} was given
  */
 public record Interaction(
     boolean isOnTerminal,
@@ -20,24 +17,16 @@ public record Interaction(
     boolean appliesSavedPlan) {
 
   public enum Question {
-    /** Whether to apply the plan. */
     APPLY,
     HOST_NAME,
-    /** Which paths to exclude. */
     EXCLUDE,
     /** Whether to replace a typed URL, API endpoint or glob with the path that it means. */
     CORRECT_PATH,
-    /**
-     * Whether to roll back to a KV version that the running cluster still has, which needs no
-     * unseal keys.
-     */
+    /** Whether to roll back to a KV version that the cluster still has, without unseal keys. */
     RETAINED_VERSION,
     /** Which fields or version of a KV secret to recover, if the user asks to choose. */
     FIELDS_OR_VERSION,
-    /**
-     * Whether to overwrite an item whose exact path the user typed, although {@code --overwrite}
-     * wasn't given.
-     */
+    /** Whether to overwrite an item that the user typed exactly, without {@code --overwrite}. */
     ASSUME_OVERWRITE,
     /** Whether to accept a pause (downtime), so that recreated items keep their original IDs. */
     PAUSE_TO_KEEP_IDS,
@@ -49,10 +38,7 @@ public record Interaction(
     SEARCH_FOR_OTHER_PLAN,
     /** Which interval between two snapshots to undo, if the user gave no times. */
     PICK_INCIDENT,
-    /**
-     * Whether to apply, or save for review, an {@code undo} plan that covers a longer period than
-     * the user asked for.
-     */
+    /** Whether to apply or save an {@code undo} plan that covers more time than was asked for. */
     WIDER_PERIOD
   }
 

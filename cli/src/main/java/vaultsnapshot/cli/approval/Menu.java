@@ -16,18 +16,13 @@ public record Menu(CommandContext context, List<Choice> choices) {
    */
   private static final int MAX_INVALID_ANSWERS = 3;
 
-  /** Returns the line that lists the choices. */
   public String choicesLine() {
     return choices.stream()
         .map(choice -> choice.label() + ", ")
         .collect(Collectors.joining("", "Options: ", "[q]uit"));
   }
 
-  /**
-   * Asks for yes or no. Enter means no.
-   *
-   * @param question prints the question, and returns the line that the user types
-   */
+  /** Asks for yes or no. Enter means no. {@code question} prompts, and returns the typed line. */
   public Answer askYesOrNo(Task<String> question) throws IOException, InterruptedException {
     return ask(
         question,
@@ -40,7 +35,6 @@ public record Menu(CommandContext context, List<Choice> choices) {
         });
   }
 
-  /** Asks for one of a cluster's host names, which means yes. */
   Answer askForHost(Task<String> question, List<String> hostNames)
       throws IOException, InterruptedException {
     return ask(

@@ -32,10 +32,8 @@ final class Pager {
         menuText + "\n" + question(report, lines.size(), lines.size(), choicesText);
     int start = 0;
     while (start < lines.size()) {
-      if (start > 0
-          && !context
-              .ask(question(report, start, lines.size(), choicesText), "an answer")
-              .isEmpty()) {
+      String question = question(report, start, lines.size(), choicesText);
+      if (start > 0 && !context.ask(question, /* expectedAnswer= */ "an answer").isEmpty()) {
         return false;
       }
       List<Line> page = Line.firstPage(lines.subList(start, lines.size()), reservedText, layout);
@@ -47,11 +45,8 @@ final class Pager {
 
   private static String question(
       PlanReport report, int shownLineCount, int totalLineCount, String choicesText) {
+    String address = Printable.escapeLine(report.cluster().address());
     return "Plan for %s, line %d of %d. Enter for more, %s: "
-        .formatted(
-            Printable.escapeLine(report.cluster().address()),
-            shownLineCount,
-            totalLineCount,
-            choicesText);
+        .formatted(address, shownLineCount, totalLineCount, choicesText);
   }
 }

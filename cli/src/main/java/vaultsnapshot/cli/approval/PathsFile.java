@@ -24,10 +24,7 @@ import vaultsnapshot.core.text.TextDecoder;
 import vaultsnapshot.recovery.recover.model.RequestedPath;
 import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 
-/**
- * Reads the file passed to {@code --paths}, which contains output lines of {@code diff} or plain
- * paths.
- */
+/** Reads the file of {@code --paths}, which has output lines of {@code diff} or plain paths. */
 public final class PathsFile {
   private static final int MAX_BYTES = 16 << 20;
 
@@ -221,18 +218,12 @@ public final class PathsFile {
             .orElseThrow();
   }
 
-  /**
-   * Returns the error for an invalid line. The message gives only the line number, because the line
-   * could contain a secret.
-   */
+  /** Gives only the line number, because the line could contain a secret. */
   private static InvalidInputException invalidLineError(int index, String problem) {
     return new InvalidInputException("--paths", "line %d %s".formatted(index + 1, problem));
   }
 
-  /**
-   * Decodes the backslash escapes of a shell's {@code $'...'} string. Each hexadecimal escape is
-   * one byte of UTF-8.
-   */
+  /** Decodes a shell's {@code $'...'} string, in which each hex escape is one byte of UTF-8. */
   private static String unescape(String text) {
     String bytes = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     String plain =

@@ -10,10 +10,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.recovery.cluster.TargetCluster;
 import vaultsnapshot.recovery.pause.PausePlan;
 
-/**
- * The command-line options with which a user accepts a pause's downtime, and the risk of losing
- * concurrent writes.
- */
+/** The options that accept a pause's downtime, and the risk of losing concurrent writes. */
 public final class PauseOptions {
   @Option(
       names = "--confirm",

@@ -1,7 +1,7 @@
 package vaultsnapshot.cli.approval;
 
 import java.io.IOException;
-import java.util.Collection;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -95,16 +95,7 @@ public record PlanExecution(
 
   public ApprovalPrompt promptFor(ReviewableRun reviewableRun)
       throws IOException, InterruptedException {
-    return promptFor(reviewableRun, List.of());
-  }
-
-  private ApprovalPrompt promptFor(ReviewableRun reviewableRun, Collection<FullPath> excludedPaths)
-      throws IOException, InterruptedException {
-    return new ApprovalPrompt(
-        new ApprovalPrompt.Inputs(
-            context(), options, pauseOptions, interaction, runRecord, backupDecider, hints),
-        reviewableRun,
-        excludedPaths);
+    return new ApprovalPrompt(this, reviewableRun, /* excludedPaths= */ List.of());
   }
 
   /**
@@ -184,9 +175,8 @@ public record PlanExecution(
     }
     Set<FullPath> excludedPaths = new HashSet<>(limitedRun.unlistedPaths());
     excludedPaths.addAll(approved.excludedPaths());
-    return resultOf(
-        reviewAndApply(
-            promptFor(limitedRun.run(), excludedPaths), limitedRun.unresolvedFailures()));
+    ApprovalPrompt prompt = new ApprovalPrompt(this, limitedRun.run(), excludedPaths);
+    return resultOf(reviewAndApply(prompt, limitedRun.unresolvedFailures()));
   }
 
   /** Returns the result of a review whose prompt had no choice that asks for another plan. */
@@ -197,21 +187,15 @@ public record PlanExecution(
     };
   }
 
-  /**
-   * Shows the prompt's plan, and applies it unless the user declines or wants another plan. It
-   * isn't checked against a saved plan.
-   */
+  /** Shows the prompt's plan, and applies it if it is approved. Ignores any saved plan. */
   public ReviewOutcome reviewAndApply(ApprovalPrompt prompt)
       throws IOException, InterruptedException {
     return reviewAndApply(prompt, List.of());
   }
 
   /**
-   * Shows the plan, gets it approved, applies it, and prints the result.
-   *
-   * @param unresolvedFailures the failures listed in the saved plan that could be repaired now, but
-   *     stay unrepaired because the saved plan doesn't approve the change. They are added to the
-   *     result
+   * Also adds {@code unresolvedFailures} to the result: the saved plan's failures that could be
+   * repaired now, but aren't, because the saved plan doesn't approve that change.
    */
   private ReviewOutcome reviewAndApply(ApprovalPrompt prompt, List<Skip> unresolvedFailures)
       throws IOException, InterruptedException {
@@ -230,10 +214,7 @@ public record PlanExecution(
     };
   }
 
-  /**
-   * Shows a plan without asking for approval or applying it. The status in the run's JSON record
-   * remains "not started".
-   */
+  /** Shows a plan without asking or applying it. Its status in the JSON remains "not started". */
   public void showOnly(ReviewableRun reviewableRun) throws IOException, InterruptedException {
     promptFor(reviewableRun).show();
   }
@@ -270,7 +251,6 @@ public record PlanExecution(
     return source.isPresent() ? Optional.of(new SnapshotMounts(source.get())) : Optional.empty();
   }
 
-  /** Returns the report with the backup that its plan will get, and with the command's hints. */
   public PlanReport withBackupAndHints(PlanReport report) throws IOException, InterruptedException {
     return report.withBackupDecision(backupDecider.decideFor(report.plan())).withAddedHints(hints);
   }
@@ -301,10 +281,7 @@ public record PlanExecution(
         /* mayWriteFiles= */ !options.skipsBackup());
   }
 
-  /**
-   * Writes the plan and returns its result. If an error or Ctrl-C stops the writes, it prints what
-   * was written so far, and throws.
-   */
+  /** If an error or Ctrl-C stops the writes, this prints what was written so far, and throws. */
   private RunResult write(ReviewableRun run, PlanReport report, RevertRecorder recorder)
       throws IOException, InterruptedException {
     Optional<PausePlan> pausePlan = run.plannedRun().planPauseOnce();
@@ -373,15 +350,12 @@ public record PlanExecution(
   private RunResult endDryRun(ApprovalPrompt prompt, List<Skip> unresolvedFailures)
       throws IOException, InterruptedException {
     prompt.requireFeasiblePause();
-    if (options.outFile().isPresent()) {
-      prompt.save(options.outFile().get());
+    Optional<Path> outFile = options.outFile();
+    if (outFile.isPresent()) {
+      prompt.save(outFile.get());
     }
     runRecord.endDryRun();
-    context()
-        .print(
-            options.outFile().isPresent()
-                ? "Nothing was changed."
-                : CommandContext.DRY_RUN_MESSAGE);
+    context().print(outFile.isPresent() ? "Nothing was changed." : CommandContext.DRY_RUN_MESSAGE);
 
     RunResult result = resultWithoutWrites(prompt.reviewableRun(), unresolvedFailures);
     if (result.status() != Status.COMPLETE) {
@@ -393,10 +367,7 @@ public record PlanExecution(
     return result;
   }
 
-  /**
-   * Returns whether standard error should repeat the failures that the plan already lists. A script
-   * may log only one of the two output streams, and {@code --json} prints no text plan.
-   */
+  /** A script may log only one of the two streams, and {@code --json} prints no text plan. */
   private boolean shouldRepeatFailures() {
     return options.listsAll(context())
         && (options.hasJsonOption() || !context().layouts().shareDestination());

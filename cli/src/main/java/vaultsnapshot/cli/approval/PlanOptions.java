@@ -17,10 +17,7 @@ import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.http.HttpTransport;
 import vaultsnapshot.recovery.tasks.ParallelCalls;
 
-/**
- * The command-line options of {@code recover} and {@code undo} that control how a plan is shown,
- * saved and applied.
- */
+/** The options of {@code recover} and {@code undo} for showing, saving and applying a plan. */
 public final class PlanOptions {
   /**
    * The options that can accompany {@code --plan}, because they don't select what to write. A saved
@@ -102,9 +99,7 @@ public final class PlanOptions {
     return out;
   }
 
-  /**
-   * Makes the output compact, if a person reads it on a terminal and will be asked every question.
-   */
+  /** Prints less, if a person reads the output on a terminal and will be asked every question. */
   public void preferCompactIfInteractive(CommandContext context, ParseResult arguments) {
     if (Stream.of("--all", "--yes", "--confirm", "--json", "--dry-run", "--out")
         .noneMatch(arguments::hasMatchedOption)) {
@@ -124,10 +119,7 @@ public final class PlanOptions {
         plan.isPresent());
   }
 
-  /**
-   * Returns whether to print lists in full instead of shortening them, which is the case with
-   * {@code --all} or if the output is for a script.
-   */
+  /** Returns whether to print lists in full: with {@code --all}, or for a script. */
   public boolean listsAll(CommandContext context) {
     return all || context.layouts().out().isPlain();
   }

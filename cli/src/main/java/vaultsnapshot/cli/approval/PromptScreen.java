@@ -13,9 +13,7 @@ import vaultsnapshot.cli.terminal.Line;
  * has scrolled out of sight, so this counts the printed rows, and inserts a recap when needed.
  */
 final class PromptScreen {
-  /**
-   * The rows to allow for the reply to a menu choice, such as a warning or a saved plan's commands.
-   */
+  /** The rows to allow for what a menu choice prints, such as a warning or suggested commands. */
   private static final int ROWS_OF_REPLY = 10;
 
   private static final String PAGER_CHOICES = "q for the menu (where 'd PATH' shows one path)";

@@ -30,10 +30,7 @@ final class RequestTexts {
     this.listLimit = listLimit;
   }
 
-  /**
-   * Returns the lines that describe a saved plan's command and paths. Returns no lines if the file
-   * is the JSON record of a run, which doesn't store them.
-   */
+  /** Returns no lines for the JSON record of a run, which doesn't store its command and paths. */
   static List<Line> render(PlanFile file, ListLimit listLimit) throws InvalidInputException {
     RequestTexts texts = new RequestTexts(file.report().cluster().namespace(), listLimit);
     switch (file.report().operation()) {
@@ -97,10 +94,7 @@ final class RequestTexts {
     return SafeText.quote(new FullPath(path).relativeTo(namespace));
   }
 
-  /**
-   * Adds one line for each value. Every line repeats the label, so that a crafted path can't be
-   * mistaken for a line of the plan.
-   */
+  /** Repeats the label for each value, so that a crafted path can't pass for a line of the plan. */
   private void addLabeledLines(String label, Stream<String> values) {
     for (String value : listLimit.shorten(values.toList())) {
       lines.add(new Line("%-9s %s".formatted(label, value), Layout.Colour.NONE));

@@ -16,10 +16,7 @@ import vaultsnapshot.recovery.saved.Replannable;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
-/**
- * A {@link PlannedRun}, with what the CLI needs to show its plan, exclude paths from it, save it
- * and get it approved.
- */
+/** A {@link PlannedRun}, with what the CLI needs to show, narrow, save and approve its plan. */
 public interface ReviewableRun extends Replannable<ReviewableRun> {
 
   /**
@@ -46,10 +43,7 @@ public interface ReviewableRun extends Replannable<ReviewableRun> {
   PlanReport report(Optional<PlanReport.Downtime> downtime)
       throws IOException, InterruptedException;
 
-  /**
-   * Returns the command's arguments as JSON. A saved plan stores them, so that {@code --plan} can
-   * recompute the plan.
-   */
+  /** Returns the arguments that a saved plan stores, so that {@code --plan} can recompute it. */
   JsonObject argumentsJson();
 
   /**

@@ -20,10 +20,7 @@ import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.cli.terminal.ListLimit;
 import vaultsnapshot.core.text.Printable;
 
-/**
- * Prints a saved plan, or the JSON record of the plan and result that a run with a pause leaves
- * behind.
- */
+/** Prints a saved plan, or the JSON record that a run with a pause leaves behind. */
 @Traits({Trait.LEAVES_CLUSTER_UNCHANGED, Trait.WITHOUT_AWS})
 @Command(
     name = "show",
@@ -66,10 +63,8 @@ public final class ShowCommand implements Callable<Integer> {
       Line.print(details, context.out(), layout);
       return ExitCode.SUCCESS;
     }
-    Line.print(
-        planFile.renderOverview(RequestTexts.render(planFile, OVERVIEW_PATH_LIMIT), layout, now),
-        context.out(),
-        layout);
+    List<Line> requestLines = RequestTexts.render(planFile, OVERVIEW_PATH_LIMIT);
+    Line.print(planFile.renderOverview(requestLines, layout, now), context.out(), layout);
     try {
       if (context.ask(question, "an answer").isEmpty()) {
         Pager.showPages(context, planFile.report(), details, "q to quit", "");

@@ -34,22 +34,15 @@ public final class BackupOptions {
                 "--label", "got '%s'. %s".formatted(label, Labels.FORMAT_ADVICE)));
   }
 
-  /**
-   * Prints the result of a backup.
-   *
-   * @param prefix the {@code SNAPSHOT_PREFIX} of the backup, which the receipt's key omits
-   */
+  /** Prints a backup's result. The receipt's key omits {@code prefix}, the SNAPSHOT_PREFIX. */
   public void print(CommandContext context, Receipt receipt, String prefix) {
     Receipt.StoredObject object = receipt.object();
+    String url = "s3://%s/%s".formatted(object.bucket(), prefix + object.key());
     context.printData(
         json
             ? receipt.toJson().strip()
-            : "%s s3://%s/%s, %s"
-                .formatted(
-                    receipt.status().label(),
-                    object.bucket(),
-                    prefix + object.key(),
-                    Amounts.size(object.sizeBytes())));
+            : "%s %s, %s"
+                .formatted(receipt.status().label(), url, Amounts.size(object.sizeBytes())));
   }
 
   boolean hasJsonOption() {

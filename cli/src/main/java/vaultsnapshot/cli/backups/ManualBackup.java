@@ -37,7 +37,6 @@ public final class ManualBackup {
 
   private ManualBackup() {}
 
-  /** Takes a backup now and stores it with {@code label} in its name. */
   public static Receipt take(CommandContext context, String label, LogMode output)
       throws InvalidInputException, BackupException, InterruptedException {
     Environment environment = context.environmentWithToken();

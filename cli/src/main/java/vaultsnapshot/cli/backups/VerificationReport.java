@@ -15,11 +15,10 @@ import vaultsnapshot.core.text.RecordJson;
 record VerificationReport(List<ResultWithTime> results) {
 
   /**
-   * A snapshot's result with its time.
+   * A snapshot's result, with that of {@code --max-age}.
    *
    * @param time when the snapshot was taken; absent if that is unknown
-   * @param ageProblem why the snapshot fails {@code --max-age}, which is no reason not to restore
-   *     it
+   * @param ageProblem why the snapshot fails {@code --max-age}. It can still be restored
    */
   public record ResultWithTime(
       SnapshotResult result, Optional<Instant> time, Optional<String> ageProblem) {
@@ -40,21 +39,13 @@ record VerificationReport(List<ResultWithTime> results) {
   private static JsonObject resultToJson(ResultWithTime resultWithTime) {
     SnapshotResult result = resultWithTime.result();
     return Json.of(
-        "key",
-        result.key(),
-        "time",
-        resultWithTime.time().map(Instant::toString),
-        "sizeBytes",
-        result.sizeBytes(),
-        "raftIndex",
-        result.content().map(content -> content.meta().index()),
-        "raftTerm",
-        result.content().map(content -> content.meta().term()),
-        "entries",
-        result.content().map(VerifiedSnapshot::entryCount),
-        "sha256",
-        result.content().map(VerifiedSnapshot::sha256),
-        "problems",
-        resultWithTime.problems());
+        "key", result.key(),
+        "time", resultWithTime.time().map(Instant::toString),
+        "sizeBytes", result.sizeBytes(),
+        "raftIndex", result.content().map(content -> content.meta().index()),
+        "raftTerm", result.content().map(content -> content.meta().term()),
+        "entries", result.content().map(VerifiedSnapshot::entryCount),
+        "sha256", result.content().map(VerifiedSnapshot::sha256),
+        "problems", resultWithTime.problems());
   }
 }

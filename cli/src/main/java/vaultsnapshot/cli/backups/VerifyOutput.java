@@ -83,10 +83,7 @@ final class VerifyOutput {
     return report.passed() ? ExitCode.SUCCESS : ExitCode.PROBLEM_FOUND;
   }
 
-  /**
-   * The verdict goes to standard error, because scripts expect standard output to have only the
-   * result of each snapshot.
-   */
+  /** Prints to standard error: scripts expect only the snapshots' results on standard output. */
   private void printVerdict(VerificationReport report) {
     String snapshotCountText = Amounts.count(results.size(), "snapshot");
     if (unreadableCount > 0) {

@@ -27,7 +27,6 @@ public final class RestoreStageTexts {
 
   private RestoreStageTexts() {}
 
-  /** Returns the progress message for a stage of a restore or pause. */
   public static String describeStage(RestoreStage stage) {
     return switch (stage) {
       case PAUSING ->
@@ -51,7 +50,7 @@ public final class RestoreStageTexts {
     };
   }
 
-  /** Returns a message that says whether a failed restore has changed the cluster's data. */
+  /** Says whether a failed restore has changed the cluster's data. */
   public static String describeEffect(RestoreEffect effect) {
     return switch (effect) {
       case UNCHANGED -> "The cluster was not changed.";
@@ -63,10 +62,7 @@ public final class RestoreStageTexts {
     };
   }
 
-  /**
-   * Returns a message that says whether a pause is still blocking clients, and if so, how to
-   * unblock them.
-   */
+  /** Says whether a pause is still blocking clients, and if so, how to unblock them. */
   public static String describePauseState(PauseState state, String vaultCliName) {
     if (!state.quotasNotReverted().isEmpty()) {
       return stuckPauseAdvice(state.quotasNotReverted(), vaultCliName);
@@ -109,11 +105,9 @@ public final class RestoreStageTexts {
   }
 
   public static String selfSealedNamespacesWarning(NamespaceWithSeal namespace) {
-    String arguments =
-        (namespace.parentPath().isEmpty()
-                ? ""
-                : "-namespace=" + Printable.shellWord(namespace.parentPath()) + " ")
-            + Printable.shellWord(namespace.name());
+    String parent = namespace.parentPath();
+    String option = parent.isEmpty() ? "" : "-namespace=" + Printable.shellWord(parent) + " ";
+    String arguments = option + Printable.shellWord(namespace.name());
     return """
     After the data is written, %s will be unavailable until you seal the parent namespace %s and unseal it with its own keys:
       bao namespace seal %s

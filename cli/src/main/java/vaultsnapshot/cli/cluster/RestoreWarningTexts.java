@@ -18,21 +18,16 @@ import vaultsnapshot.recovery.snapshot.origin.TestedVersions;
 public final class RestoreWarningTexts {
   private RestoreWarningTexts() {}
 
-  /** Returns the risk, and on a second line what to do before the restore. */
   public static String riskAndAdvice(TargetWarning warning) {
     return describeRisk(warning) + "\n" + advice(warning);
   }
 
-  /**
-   * Returns a one-line description of the risk, without advice. The plan prints it, and the result
-   * may repeat it.
-   */
+  /** Describes the risk in one line, without advice, for the plan and the result. */
   public static String describeRisk(TargetWarning warning) {
     return switch (warning) {
       case TargetWarning.NewerSnapshot(ServerVersion snapshot, ServerVersion server) ->
           Printable.escapeLine(
-              ("The snapshot contains data written by %s, but this cluster runs the older"
-                      + " %s. An older version can misread or corrupt newer data.")
+              "The snapshot contains data written by %s, but this cluster runs the older %s. An older version can misread or corrupt newer data."
                   .formatted(snapshot, server));
       case TargetWarning.MixedVersions(List<ServerVersion> versions) ->
           Printable.escapeLine(
@@ -50,8 +45,7 @@ public final class RestoreWarningTexts {
           "The snapshot's mount table (%,d bytes) may be too large for this cluster, because Vault limits a storage entry to %s. After the restore, the cluster could fail to start, or refuse new mounts."
               .formatted(bytes, limit.map("%,d bytes"::formatted).orElse("1 MiB by default"));
       case TargetWarning.OldKeyVersion(String keyId, String _) ->
-          ("This snapshot needs an old version of the seal's key (%s). If that version is"
-                  + " disabled, the cluster will stay sealed after its next restart.")
+          "This snapshot needs an old version of the seal's key (%s). If that version is disabled, the cluster will stay sealed after its next restart."
               .formatted(Printable.escapeLine(keyId));
       case TargetWarning.SlowUpload(long bytes, Duration time, Optional<Duration> timeout) ->
           "The upload may time out: sending the snapshot (%s) from this machine takes about %d s, and the listener's http_read_timeout is %s. After a timeout, the cluster keeps its current data."
@@ -76,9 +70,7 @@ public final class RestoreWarningTexts {
       case TargetWarning.NoRootToken _ ->
           "The copy has no root token, because this cluster has none of its own.";
       case TargetWarning.NonVotersDiffer(List<String> nodeIds) ->
-          ("The snapshot and this cluster have different non-voters, so these nodes may"
-                  + " gain or lose voter status: %s. After the restore, check 'bao operator raft"
-                  + " list-peers', and fix their status with 'demote' or 'promote'.")
+          "The snapshot and this cluster have different non-voters, so these nodes may gain or lose voter status: %s. After the restore, check 'bao operator raft list-peers', and fix their status with 'demote' or 'promote'."
               .formatted(Printable.escapeLine(String.join(", ", nodeIds)));
     };
   }
@@ -92,8 +84,7 @@ public final class RestoreWarningTexts {
 
   private static String untestedVersionWarning(String subject, ServerVersion version) {
     return Printable.escapeLine(
-        ("%s %s, but this release of the CLI was tested only up to %s. Newer servers"
-                + " may use a different storage format.")
+        "%s %s, but this release of the CLI was tested only up to %s. Newer servers may use a different storage format."
             .formatted(subject, version, TestedVersions.newestFor(version)));
   }
 

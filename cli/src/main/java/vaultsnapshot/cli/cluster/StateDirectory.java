@@ -76,7 +76,6 @@ public final class StateDirectory {
     }
   }
 
-  /** Says why a file couldn't be stored in a state directory. */
   public static String describeFailure(IOException failure, Path directory) {
     if (!isWriteFailure(failure)) {
       return Failures.messageAsSentence(failure);

@@ -47,17 +47,11 @@ public final class ClusterChoice {
       description = "Use this cluster's stack and bucket.")
   private Optional<String> option = Optional.empty();
 
-  /**
-   * Creates the option's handler.
-   *
-   * @param samConfig the samconfig.toml in which to look for stack names, which doesn't need to
-   *     exist; empty to use no such file
-   */
+  /** Looks for stack names in {@code samConfig}, if it is given and the file exists. */
   public ClusterChoice(Optional<Path> samConfig) {
     this.samConfig = samConfig;
   }
 
-  /** Returns the value of {@code --cluster}. */
   public Optional<String> clusterOption() {
     return option;
   }
@@ -71,15 +65,11 @@ public final class ClusterChoice {
     return isStackGuessed ? stack.map(BackupStack::cluster) : option;
   }
 
-  /**
-   * Returns why searching the Region for a stack failed. Empty if the search succeeded or didn't
-   * run.
-   */
+  /** Returns why the Region's stack search failed. Empty if it succeeded or didn't run. */
   public List<String> searchProblems() {
     return searchProblems;
   }
 
-  /** Returns the default samconfig.toml, if this context uses one. */
   public Optional<Path> samConfig() {
     return samConfig;
   }
@@ -105,8 +95,7 @@ public final class ClusterChoice {
     Optional<String> variable = environment.text(CLUSTER_VARIABLE);
     if (option.isPresent() && variable.isPresent() && !option.equals(variable)) {
       throw new InvalidInputException(
-          ("--cluster differs from CLUSTER_NAME, which is %s. Unset CLUSTER_NAME and SNAPSHOT_BUCKET,"
-                  + " or omit --cluster")
+          "--cluster differs from CLUSTER_NAME, which is %s. Unset CLUSTER_NAME and SNAPSHOT_BUCKET, or omit --cluster"
               .formatted(variable.get()));
     }
     if (isStackResolved) {
@@ -114,12 +103,10 @@ public final class ClusterChoice {
     }
     if (environment.text(BUCKET_VARIABLE).isPresent()) {
       isStackResolved = true;
-      // Don't warn if CLUSTER_NAME is set too: the user has then chosen this cluster's
-      // bucket explicitly.
+      // With CLUSTER_NAME set too, the user has chosen this cluster's bucket explicitly.
       if (option.isPresent() && variable.isEmpty()) {
         context.warn(
-            ("Warning: Using the bucket %s, because SNAPSHOT_BUCKET is set. If the cluster %s"
-                    + " is backed up to a different bucket, unset SNAPSHOT_BUCKET.")
+            "Warning: Using the bucket %s, because SNAPSHOT_BUCKET is set. If the cluster %s is backed up to a different bucket, unset SNAPSHOT_BUCKET."
                 .formatted(environment.text(BUCKET_VARIABLE).orElseThrow(), option.get()));
       }
       return;
@@ -218,15 +205,11 @@ public final class ClusterChoice {
                 .formatted(variable, Printable.shellWord(key)));
   }
 
-  /** Returns the AWS profile of the stack that {@link #resolveStack} has found. */
   Optional<String> stackProfile() {
     return stack.flatMap(backupStack -> backupStack.account().profile());
   }
 
-  /**
-   * Returns the stack's AWS profile and Region if {@code bucket} is the stack's bucket. Returns
-   * nothing for other buckets, which use the shell's AWS settings.
-   */
+  /** Returns nothing for a bucket other than the stack's, which uses the shell's AWS settings. */
   public Optional<AwsAccount> accountOf(String bucket) {
     return stack
         .filter(backupStack -> backupStack.bucket().equals(bucket))

@@ -111,7 +111,6 @@ public record CommandContext(
     printByKind(kind, line, this::print);
   }
 
-  /** Prints rendered lines to standard output. */
   public void printLines(List<Line> lines) {
     statusLine.erase();
     Line.print(lines, out, layouts.out());
@@ -129,10 +128,7 @@ public record CommandContext(
     layouts.out().println(out, line, Layout.Colour.RED);
   }
 
-  /**
-   * Prints text to standard output without wrapping or colours. This is for JSON, secrets, tables
-   * and lines that people save.
-   */
+  /** Prints to standard output without wrapping or colours: JSON, secrets, tables, saved lines. */
   public void printData(String text) {
     flushPendingLines();
     out.println(text);
@@ -204,7 +200,6 @@ public record CommandContext(
     }
   }
 
-  /** Prints a warning to standard error. */
   public void warn(String line) {
     flushPendingLines();
     layouts.err().println(err, line, Layout.Colour.YELLOW);
@@ -217,14 +212,12 @@ public record CommandContext(
     }
   }
 
-  /** Prints a warning unless the command already has. */
   public void warnOnce(String line) {
     if (outputState.recordWarningIfNew(line)) {
       warn(line);
     }
   }
 
-  /** Prints an error message to standard error. */
   public void printError(String line) {
     flushPendingLines();
     layouts.err().println(err, line, Layout.Colour.RED);
@@ -233,17 +226,14 @@ public record CommandContext(
   /**
    * Prints a question and returns the answer with all whitespace removed.
    *
-   * @param expectedAnswer a description of the expected answer, for the error message if the input
-   *     ends
+   * @param expectedAnswer what the error says was expected, if the input ends
    */
   public String ask(String question, String expectedAnswer)
       throws IOException, InterruptedException {
     return askForLine(question, expectedAnswer).replaceAll("\\s", "");
   }
 
-  /**
-   * Prints a question and returns the answer. Unlike {@link #ask}, keeps the spaces between words.
-   */
+  /** Unlike {@link #ask}, keeps the spaces between the words of the answer. */
   public String askForLine(String question, String expectedAnswer)
       throws IOException, InterruptedException {
     flushPendingLines();
@@ -261,7 +251,6 @@ public record CommandContext(
     return new String(answer, UTF_8).strip();
   }
 
-  /** Asks a question, and returns whether the answer is yes. */
   public boolean askYesOrNo(String question) throws IOException, InterruptedException {
     return askYesOrNo(question, "yes or no");
   }
@@ -272,35 +261,21 @@ public record CommandContext(
         .matches("(?i)y|yes");
   }
 
-  /**
-   * Asks a question, and returns whether the answer is yes. If standard input has ended, the error
-   * suggests {@code --yes}.
-   */
+  /** If standard input has ended, the error suggests {@code --yes}. */
   public boolean askYesOrNoWithYesHint(String question) throws IOException, InterruptedException {
     return askYesOrNo(question, "yes or no. To confirm without a prompt, add --yes");
   }
 
   public CommandContext withWorkingDirectory(Path directory) {
-    return new CommandContext(
-        variables,
-        in,
-        out,
-        err,
-        isInteractive,
-        clock,
-        clusterChoice,
-        historyOption,
-        historyCache,
-        layouts,
-        loginToken,
-        aws,
-        statusLine,
-        outputState,
-        directory);
+    return copy(in, out, err, layouts, directory);
   }
 
-  private CommandContext withStreams(
-      InputStream in, PrintStream out, PrintStream err, Layout.Streams layouts) {
+  private CommandContext copy(
+      InputStream in,
+      PrintStream out,
+      PrintStream err,
+      Layout.Streams layouts,
+      Path workingDirectory) {
     return new CommandContext(
         variables,
         in,
@@ -320,53 +295,47 @@ public record CommandContext(
   }
 
   public CommandContext withInput(InputStream input) {
-    return withStreams(input, out, err, layouts);
+    return copy(input, out, err, layouts, workingDirectory);
   }
 
-  /**
-   * Returns a copy of this context that prints all text to standard error, which leaves standard
-   * output free for a JSON document.
-   */
+  /** Leaves standard output free for a JSON document. */
   public CommandContext withTextOnStandardError() {
-    return withStreams(in, err, err, new Layout.Streams(layouts.err(), layouts.err(), true));
+    Layout.Streams errLayouts =
+        new Layout.Streams(layouts.err(), layouts.err(), /* shareDestination= */ true);
+    return copy(in, err, err, errLayouts, workingDirectory);
   }
 
   /**
-   * Returns the program's name for suggested commands. If the CLI isn't on the PATH, the launcher
-   * script passes its path in a system property.
+   * Returns the name for suggested commands. The launcher passes a path if it isn't on the PATH.
    */
   public static String programName() {
     return Printable.shellWord(System.getProperty("vaultsnapshot.program", "vault-snapshot"));
   }
 
-  /** Returns a copy of this context with another standard output. */
   public CommandContext withOutput(PrintStream output) {
-    return withStreams(in, output, err, layouts);
+    return copy(in, output, err, layouts, workingDirectory);
   }
 
   public CommandContext with(Layout.Streams newLayouts) {
-    return withStreams(in, out, err, newLayouts);
+    return copy(in, out, err, newLayouts, workingDirectory);
   }
 
   /**
-   * Returns a copy of this context that redacts these secrets on standard error, and any in the
-   * variables that become part of paths.
+   * Redacts these secrets on standard error, and any in the variables that become part of paths.
    */
   public CommandContext withRedaction(SecretsInArguments secrets) {
     List<String> values =
         VARIABLES_PRINTED_IN_PATHS.stream().map(name -> variables.getOrDefault(name, "")).toList();
-    return withStreams(in, out, new SafeOutput(err, secrets.withSecretsIn(values)), layouts);
+    PrintStream redactedErr = new SafeOutput(err, secrets.withSecretsIn(values));
+    return copy(in, out, redactedErr, layouts, workingDirectory);
   }
 
-  /** Returns a copy of this context that prints nothing to standard error. */
   public CommandContext withoutStandardError() {
-    return withStreams(in, out, new SafeOutput(OutputStream.nullOutputStream()), layouts);
+    PrintStream discarded = new SafeOutput(OutputStream.nullOutputStream());
+    return copy(in, out, discarded, layouts, workingDirectory);
   }
 
-  /**
-   * Returns the command-line options that make a suggested command use the same bucket, each with a
-   * leading space.
-   */
+  /** Returns the options that select the same bucket in a command, each with a leading space. */
   public String bucketOptionsToSuggest() {
     return clusterChoice.optionToSuggest().map(" --cluster "::concat).orElse("")
         + aws.optionsToSuggest();
@@ -389,10 +358,7 @@ public record CommandContext(
     return VaultVariables.withBaoVariables(clusterChoice.variablesForWriting(variables));
   }
 
-  /**
-   * Returns the variables of {@link #environment}. If VAULT_TOKEN isn't set, adds the token that
-   * {@code vault login} last stored.
-   */
+  /** Adds the token that {@code vault login} last stored, unless VAULT_TOKEN is set. */
   public Environment environmentWithToken() throws InvalidInputException {
     Environment environment = environment();
     if (environment.text("VAULT_TOKEN").isPresent()) {
@@ -427,16 +393,12 @@ public record CommandContext(
         : Printable.shellWord(path.toString());
   }
 
-  /** Returns the machine's time zone. */
   public ZoneId zone() {
     String name = variables.getOrDefault("TZ", "");
     return ZoneId.getAvailableZoneIds().contains(name) ? ZoneId.of(name) : ZoneId.systemDefault();
   }
 
-  /**
-   * Returns the directory for temporary files: {@code TMPDIR} if it is set, or else Java's default.
-   * Java itself ignores that variable.
-   */
+  /** Returns {@code TMPDIR}, which Java itself ignores, or else Java's default. */
   public Path temporaryDirectory() {
     String directory = variables.getOrDefault("TMPDIR", "");
     return Path.of(directory.isEmpty() ? System.getProperty("java.io.tmpdir") : directory);

@@ -3,17 +3,12 @@ package vaultsnapshot.cli.context;
 import java.time.Duration;
 import java.time.Instant;
 
-/**
- * The timeouts that keep a command from hanging forever. They are longer than any command needs.
- */
+/** The timeouts that keep a command from hanging. They are longer than any command needs. */
 public final class Deadlines {
   private static final Duration LOOKUP_TIMEOUT = Duration.ofMinutes(15);
   private static final Duration TRANSFER_TIMEOUT = Duration.ofHours(12);
 
-  /**
-   * The extra time after a transfer's deadline for aborting the upload and revoking the Vault
-   * token.
-   */
+  /** The time after a transfer's deadline for aborting the upload and revoking the Vault token. */
   public static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(1);
 
   private Deadlines() {}

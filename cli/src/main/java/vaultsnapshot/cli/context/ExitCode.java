@@ -4,10 +4,7 @@ package vaultsnapshot.cli.context;
 public final class ExitCode {
   public static final int SUCCESS = 0;
 
-  /**
-   * A snapshot is damaged or doesn't match its receipt, or {@code check} or {@code status} found a
-   * problem.
-   */
+  /** A snapshot is damaged or doesn't match its receipt, or check or status found a problem. */
   public static final int PROBLEM_FOUND = 1;
 
   /** Arguments or settings are wrong. Nothing was done. */

@@ -27,11 +27,7 @@ public final class HistoryOption {
   private Optional<HistoryAddress> address = Optional.empty();
   private List<String> commandArguments = List.of();
 
-  /**
-   * Validates the option. Call this before the command runs.
-   *
-   * @param typedArguments the command-line arguments
-   */
+  /** Validates the option, and stores the command line. Call this before the command runs. */
   public void parse(CommandContext context, List<String> typedArguments)
       throws InvalidInputException {
     commandArguments = List.copyOf(typedArguments);
@@ -49,18 +45,12 @@ public final class HistoryOption {
     return address;
   }
 
-  /**
-   * Returns the running command's arguments, from which a hint builds the same command with the
-   * option.
-   */
+  /** Returns the running command's arguments, for a hint that repeats them with the option. */
   public List<String> commandArguments() {
     return commandArguments;
   }
 
-  /**
-   * Returns the option with a leading space for a command in a message, or nothing if it wasn't
-   * given.
-   */
+  /** Returns the option with a leading space, or an empty string if it wasn't given. */
   public String optionToSuggest() {
     return address
         .map(historyAddress ->

@@ -18,9 +18,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.TextDecoder;
 
-/**
- * Finds the Vault token that {@code vault login} or {@code bao login} has stored, and caches it.
- */
+/** Finds and caches the token that {@code vault login} or {@code bao login} has stored. */
 public final class LoginToken {
   private static final int MAX_BYTES = 64 * 1024;
 
@@ -94,8 +92,7 @@ public final class LoginToken {
     if (!setting.find()) {
       return Optional.empty();
     }
-    // Use an absolute path, because neither Vault's CLI nor OpenBao's searches the PATH for the
-    // token helper.
+    // Neither Vault's CLI nor OpenBao's searches the PATH for the token helper.
     String program = Path.of(setting.group(1)).toAbsolutePath().toString();
     String problem;
     try {
