@@ -150,10 +150,11 @@ public final class AwsProfileChoice {
   private String requireProfile(Optional<String> chosenProfile) throws InvalidInputException {
     String name = chosenProfile.orElse(variables.profile());
     Set<String> profileNames = new TreeSet<>(files().mergedFile().profiles().keySet());
-    boolean isOptional =
+    // The shell's profile may be missing if it is the default, or variables supply the credentials.
+    boolean mayBeMissing =
         chosenProfile.isEmpty()
             && (name.equals("default") || credentialProviders.environmentHasCredentials());
-    if (isOptional || profileNames.contains(name)) {
+    if (mayBeMissing || profileNames.contains(name)) {
       return name;
     }
     String problem;

@@ -60,7 +60,8 @@ public final class CaBundle {
       TrustManager[] managers = trustManagersWithJvmCas(cas);
       return Optional.of(() -> managers);
     } catch (InvalidInputException invalidInput) {
-      throw invalidInput;
+      throw invalidInput; // This is an IOException too, but already has its own message.
+
     } catch (IOException | GeneralSecurityException unreadable) {
       throw new InvalidInputException(
           "Configuration error",

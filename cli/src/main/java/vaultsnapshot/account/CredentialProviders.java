@@ -9,7 +9,10 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import vaultsnapshot.account.ProfileChain.Source;
 
-/** Caches the AWS credential providers for one CLI command. The caller synchronizes access. */
+/**
+ * Caches the AWS credential providers for one CLI command. Each keeps the settings of its first
+ * use. The caller synchronizes access.
+ */
 final class CredentialProviders {
   private final AwsVariables variables;
   private final Map<ProfileChain.Link, LazyCredentialsProvider> byProfile = new HashMap<>();

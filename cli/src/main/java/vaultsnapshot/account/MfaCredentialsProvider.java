@@ -59,8 +59,8 @@ final class MfaCredentialsProvider implements AwsCredentialsProvider {
   }
 
   private Credentials assumeRole() {
-    // Resolve the source credentials first: they can prompt too, and the MFA code would expire in
-    // the meantime.
+    // Get the source credentials cached first: they can prompt too, and the MFA code would expire
+    // in the meantime.
     sourceProvider.resolveCredentials();
     AssumeRoleRequest.Builder request = requestWithoutCode.toBuilder();
     // Without a terminal, try without a code, because not every role requires MFA.

@@ -13,13 +13,13 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.TextDecoder;
 
 /**
- * The user's AWS config and credentials files.
+ * The user's AWS config and credentials files. A missing or unreadable file counts as empty.
  *
- * @param mergedFile the profiles of both files, merged
  * @param credentialsFile the profiles of the credentials file alone, whose access keys take
  *     precedence over the config file's
  */
 record ProfileFiles(ProfileFile mergedFile, ProfileFile credentialsFile) {
+  private static final int NO_SETTING = Integer.MAX_VALUE;
   private static final Pattern SETTING_PATTERN = Pattern.compile("([\\w.-]+)\\s*[=:](.*)");
 
   static ProfileFiles read(AwsVariables variables) throws InvalidInputException {
@@ -51,9 +51,9 @@ record ProfileFiles(ProfileFile mergedFile, ProfileFile credentialsFile) {
    */
   static String normalize(String text) {
     StringBuilder result = new StringBuilder();
-    // Track the indentation of the previous setting. A line that is indented further continues that
-    // setting, so it must keep its indentation.
-    int settingIndent = Integer.MAX_VALUE;
+    // A line that is indented further than the previous setting continues it, and so keeps its
+    // indentation. At the start of a section, there is no setting to continue.
+    int settingIndent = NO_SETTING;
     for (String line : text.lines().toList()) {
       String content = line.stripLeading();
       int indent = line.length() - content.length();
@@ -67,7 +67,7 @@ record ProfileFiles(ProfileFile mergedFile, ProfileFile credentialsFile) {
         String name = setting.group(1).toLowerCase(Locale.ROOT);
         result.append(name).append(" =").append(setting.group(2));
       } else {
-        settingIndent = content.startsWith("[") ? Integer.MAX_VALUE : indent;
+        settingIndent = content.startsWith("[") ? NO_SETTING : indent;
         result.append(content);
       }
       result.append('\n');

@@ -24,7 +24,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
 /**
  * Prints why a command failed, and chooses its exit code.
  *
- * @param onFailure receives the message, for the JSON document
+ * @param onFailure receives the message, for the output of {@code --json}
  */
 record FailureReporter(CommandContext context, Consumer<String> onFailure) {
 

@@ -94,7 +94,7 @@ public record CommandRenderer(
         spareKeyFile);
   }
 
-  /** Returns a renderer for the running command's own words, which already have its options. */
+  /** Returns a renderer that repeats the typed command, whose arguments include its options. */
   static CommandRenderer withoutOptions(CommandContext context) {
     return withoutOptions(context.namespace(), of(context).addresses());
   }
@@ -300,6 +300,7 @@ public record CommandRenderer(
     if (identity.isEmpty() || UrlPaths.worksInCommand(owner.text())) {
       return namespacedVaultLine("read -format=json", quotedPath(owner)) + deleteLine;
     }
+    // The name doesn't work in a path, so pass it as a parameter.
     FullPath lookup = new FullPath(identity.get().mountPath() + "lookup/" + identity.get().kind());
     String name = SafeText.quote("name=" + identity.get().name().orElseThrow());
     return namespacedVaultLine("write -format=json", quotedPath(lookup) + " " + name) + deleteLine;

@@ -44,6 +44,7 @@ public final class CommandWords {
     return MISREAD_START.matcher(value).lookingAt() ? add(name + "=" + value) : add(name, value);
   }
 
+  /** Adds a path, with "/" if the parser would misread it, and checks that it parses back. */
   public CommandWords addPath(FullPath path) {
     String relativePath = path.relativeTo(namespace);
     String word =

@@ -11,9 +11,8 @@ import vaultsnapshot.core.config.SecretLookalikes;
 import vaultsnapshot.core.errors.InvalidInputException;
 
 /**
- * A command line word by word. The parser forgets which words were neighbors, but that shows a
- * missing quote or a stray space. The methods that edit the line return a copy, for a refusal to
- * suggest.
+ * A command line word by word. Unlike the parser's result, it keeps the order of the words, which
+ * reveals a missing quote or a stray space. Edits return a copy, which an error can suggest.
  *
  * @param words the words after the command's name, with each {@code @FILE} replaced by its words
  */
@@ -107,7 +106,7 @@ public record RawCommandLine(CommandSpec command, List<String> words) {
   public RawCommandLine asDryRun() {
     RawCommandLine line = withoutOption("--dry-run");
     int end = line.endOfOptions();
-    return line.replace(end, end - 1, "--dry-run");
+    return line.replace(end, end - 1, "--dry-run"); // An empty range inserts, even at the end.
   }
 
   /** Returns a word for a message, in quotes, or a placeholder if it may be a secret. */
@@ -137,7 +136,7 @@ public record RawCommandLine(CommandSpec command, List<String> words) {
       return "";
     }
     List<String> arguments = new ArrayList<>(namesOf(command));
-    // A guess must not confirm downtime, a restore or an undo, whose period could be too long.
+    // The suggestion may be wrong, so the user must confirm downtime, a restore or an undo again.
     RawCommandLine guess = withoutOption("--confirm");
     for (int i = 0; i < guess.words.size(); i++) {
       // The parser would read @NAME as a file of arguments.

@@ -33,8 +33,8 @@ public final class BackupDecider {
   }
 
   /**
-   * Returns whether each request may cost one of the token's uses. The command then skips an
-   * optional request, to make up for the lookup.
+   * Returns whether the token has, or may have, a use limit. Callers then skip an optional request,
+   * because this lookup has cost one use.
    */
   public boolean tokenMayRunOutOfUses() throws IOException, InterruptedException {
     return readTokenStatus().hasUseLimit() || readTokenStatus().equals(TokenStatus.UNKNOWN);
@@ -64,6 +64,7 @@ public final class BackupDecider {
           ? BackupDecision.TOKEN_HAS_USE_LIMIT
           : BackupDecision.TOKEN_LOOKUP_FAILED;
     }
+    // Snapshots are taken in the root namespace, which a token from a child namespace can't use.
     if (!readTokenStatus().namespace().isEmpty()) {
       return BackupDecision.DENIED;
     }

@@ -25,8 +25,8 @@ public record Choice(String label, String keywordPattern, Action action) {
   }
 
   /**
-   * Returns this option with a refusal of any argument, which the user would expect to narrow it.
-   * The rest of the label doesn't count as one.
+   * Returns this option, but refusing any argument, because the user would expect an argument to
+   * limit the action. Words from the label are ignored, as in {@code o your times}.
    */
   public Choice withArgumentRefused(Runnable onRefusal) {
     List<String> labelWords = List.of(label.replaceAll("[\\[\\]]", "").split(" ", -1));

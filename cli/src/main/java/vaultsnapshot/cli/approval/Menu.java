@@ -62,8 +62,8 @@ public record Menu(CommandContext context, List<Choice> choices) {
       Optional<Choice> choice =
           choices.stream().filter(each -> each.matches(typedLine)).findFirst();
       if (choice.isPresent()) {
-        Optional<Answer> answer =
-            choice.get().action().run(typedLine.replaceFirst("\\S+", "").strip());
+        String afterKeyword = typedLine.replaceFirst("\\S+", "").strip();
+        Optional<Answer> answer = choice.get().action().run(afterKeyword);
         if (answer.isPresent()) {
           return answer.get();
         }

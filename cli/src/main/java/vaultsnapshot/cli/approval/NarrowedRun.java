@@ -21,6 +21,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  */
 record NarrowedRun(ReviewableRun run, Set<FullPath> leftOutPaths) {
 
+  /** Drops exactly these paths from the plan, without adding them to {@code --exclude}. */
   static NarrowedRun leavingOut(ReviewableRun originalRun, Set<FullPath> paths)
       throws IOException, InterruptedException {
     return new NarrowedRun(originalRun.replanWithout(DroppedPaths.excluding(paths)), paths);

@@ -22,7 +22,8 @@ public record OlderMenuChoice(
 
   /** Returns nothing if the history has no other snapshot. */
   public Optional<Choice> choice() throws IOException, InterruptedException {
-    return history.get(1).map(_ -> new Choice("[o]lder (or o 6h)", "o|older", this::choose));
+    Optional<SnapshotHistory.Entry> secondNewest = history.get(1);
+    return secondNewest.map(_ -> new Choice("[o]lder (or o 6h)", "o|older", this::choose));
   }
 
   private Optional<Answer> choose(String typedTime) throws IOException, InterruptedException {

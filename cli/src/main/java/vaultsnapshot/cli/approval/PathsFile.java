@@ -44,12 +44,10 @@ public final class PathsFile {
 
   private static final Pattern ESCAPE = Pattern.compile("\\\\(?:x(\\p{XDigit}{2})|\\\\)");
 
-  /**
-   * What can follow a path without a sign. After a single space, a word may be part of the path.
-   */
+  /** Matches a further column, which starts with two spaces or a tab. */
   private static final Pattern TRAILING_DETAILS = Pattern.compile("(\\h\\h|\\t).*");
 
-  /** What can also follow an unquoted path with a sign. */
+  /** Matches one space, followed by {@code # comment}, {@code [pause]} or {@code ...}. */
   private static final Pattern TRAILING_LABEL =
       Pattern.compile("\\h(#.*|(\\[pause]|\\.\\.\\.)(\\h.*)?)");
 
@@ -94,16 +92,7 @@ public final class PathsFile {
       }
       String text = TextDecoder.decode(bytes);
       List<RequestedPath> listedPaths = parse(text);
-      String revertLines =
-          text.lines()
-              .filter(line ->
-                  line.stripLeading().startsWith("~")
-                      && line.contains(RevertSelection.REVERT_LINE_SUFFIX.strip()))
-              .collect(Collectors.joining("\n"));
-      Set<String> revertPaths =
-          revertLines.isEmpty()
-              ? Set.of()
-              : parse(revertLines).stream().map(RequestedPath::path).collect(Collectors.toSet());
+      Set<String> revertPaths = revertPathsIn(text);
       return new PathFileContent(
           normalize(listedPaths),
           revertPaths,
@@ -117,13 +106,25 @@ public final class PathsFile {
     }
   }
 
+  /** Returns the paths of lines like {@code ~ secret/db # written or attempted}, as written. */
+  private static Set<String> revertPathsIn(String text) throws InvalidInputException {
+    String revertLines =
+        text.lines()
+            .filter(line -> line.stripLeading().startsWith("~"))
+            .filter(line -> line.contains(RevertSelection.REVERT_LINE_SUFFIX.strip()))
+            .collect(Collectors.joining("\n"));
+    return revertLines.isEmpty()
+        ? Set.of()
+        : parse(revertLines).stream().map(RequestedPath::path).collect(Collectors.toSet());
+  }
+
   /** Normalizes each path in the same way as a path on the command line, and drops empty paths. */
   private static List<RequestedPath> normalize(List<RequestedPath> lines) {
     List<RequestedPath> paths = new ArrayList<>();
     for (RequestedPath line : lines) {
       if (!SecretPathConverter.normalize(line.path()).isEmpty()) {
         String path = new SecretPathConverter().convert(line.path());
-        paths.add(new RequestedPath(path, path, line.onlyPlace()));
+        paths.add(new RequestedPath(path, /* target= */ path, line.onlyPlace()));
       }
     }
     return paths;
@@ -154,13 +155,13 @@ public final class PathsFile {
       }
       String name = nameIn(path);
       // A diff line such as "~ secret/" means that the mount was moved, so it selects only the
-      // mount's location, not its items.
+      // mount's location, not its items. A path of entities or groups is never a mount.
       boolean isMove =
           hasSign
               && sign.group(1).equals("~")
               && name.endsWith("/")
               && IdentityPath.parseIfByName(name).isEmpty();
-      paths.add(new RequestedPath(name, name, isMove));
+      paths.add(new RequestedPath(name, /* target= */ name, /* onlyPlace= */ isMove));
     }
     if (paths.isEmpty()) {
       throw new InvalidInputException(
@@ -183,13 +184,17 @@ public final class PathsFile {
     return line.startsWith("+") && SIGN.matcher(line).lookingAt();
   }
 
-  /** Returns whether the text after a path may be the rest of a name with spaces. */
+  /**
+   * Returns whether the text after a path may be the rest of its name, as in {@code secret/my app}.
+   * In a line with a sign, quotes or a known label also end the path.
+   */
   private static boolean isAmbiguous(Matcher path, boolean hasSign) {
     String rest = path.group("rest");
     if (rest == null || TRAILING_DETAILS.matcher(rest).matches()) {
       return false;
     }
-    return !hasSign || (path.group("plain") != null && !TRAILING_LABEL.matcher(rest).matches());
+    boolean hasClearEnd = path.group("plain") == null || TRAILING_LABEL.matcher(rest).matches();
+    return !(hasSign && hasClearEnd);
   }
 
   /** Splits an answer at the prompt into paths, which may be quoted as a plan prints them. */

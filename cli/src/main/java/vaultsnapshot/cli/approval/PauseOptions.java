@@ -49,7 +49,7 @@ public final class PauseOptions {
       return;
     }
     // Compare with VAULT_ADDR first, which needs no request. A run without a pause must work even
-    // if the active node can't be reached directly.
+    // if the active node can't be reached directly. A loopback address may be a tunnel to anywhere.
     boolean matchesAddress =
         clusterAccess.vault().addresses().stream()
             .filter(address -> !VaultAddressParser.isLoopback(address))

@@ -108,7 +108,8 @@ public record PlanExecution(
   public PlanReport.Cluster checkCluster(boolean revertsRun)
       throws IOException, InterruptedException {
     PlanReport.Cluster cluster = clusterAccess.describeCluster();
-    // A revert.txt up to version 0.11 overrides only VAULT_NAMESPACE, and must keep working.
+    // Up to version 0.11, revert.txt set only VAULT_NAMESPACE, which can conflict with the shell's
+    // BAO_NAMESPACE. Those commands must keep working.
     if (!revertsRun) {
       requireOneNamespace();
     }
@@ -131,8 +132,8 @@ public record PlanExecution(
   }
 
   /**
-   * Returns whether to spend a request on looking for another run's pause. {@code recover} can save
-   * a token's limited uses: a paused cluster rejects its next request anyway, only less clearly.
+   * {@code recover} skips the check if the token's uses may be limited. A paused cluster rejects
+   * its next request anyway, only with a less clear error.
    */
   private boolean shouldCheckForPause() throws IOException, InterruptedException {
     return runRecord.operation() == PlanReport.Operation.UNDO
@@ -153,7 +154,7 @@ public record PlanExecution(
 
   private RunResult runSavedPlan(SavedPlan savedPlan, ReviewableRun reviewableRun)
       throws IOException, InterruptedException {
-    PlanReport freshReport = reviewableRun.report(Optional.empty());
+    PlanReport freshReport = reviewableRun.report(/* downtime= */ Optional.empty());
     savedPlan.requireSnapshots(freshReport.snapshots());
     ApprovedPlan approved = savedPlan.approvedPlan();
     boolean isUndo = freshReport.operation() == PlanReport.Operation.UNDO;
@@ -162,7 +163,7 @@ public record PlanExecution(
         RunLimitedToSavedPlan.of(reviewableRun, check);
 
     if (!limitedRun.outdatedReasons().isEmpty()) {
-      PlanReport report = limitedRun.run().report(Optional.empty());
+      PlanReport report = limitedRun.run().report(/* downtime= */ Optional.empty());
       runRecord.recordPlan(report);
       return finish(
           report,
@@ -190,7 +191,7 @@ public record PlanExecution(
   /** Shows the prompt's plan, and applies it if it is approved. Ignores any saved plan. */
   public ReviewOutcome reviewAndApply(ApprovalPrompt prompt)
       throws IOException, InterruptedException {
-    return reviewAndApply(prompt, List.of());
+    return reviewAndApply(prompt, /* unresolvedFailures= */ List.of());
   }
 
   /**
@@ -203,7 +204,7 @@ public record PlanExecution(
     if (interaction.isDryRun()) {
       return new ReviewOutcome.Ended(endDryRun(prompt, unresolvedFailures));
     }
-    // Decide this first, because the user can narrow the plan to one that needs no answer.
+    // Read this before the prompt, where excluding paths can leave a plan that asks nothing.
     boolean isOnTerminal = prompt.asksOnTerminal();
     return switch (prompt.askForApproval()) {
       case Answer.OtherPlan otherPlan -> otherPlan;
@@ -219,29 +220,28 @@ public record PlanExecution(
     promptFor(reviewableRun).show();
   }
 
-  /** Takes the backup, writes the plan, and prints the result. */
   private RunResult applyApproved(
       ApprovalPrompt prompt, List<Skip> unresolvedFailures, boolean isOnTerminal)
       throws IOException, InterruptedException {
     ReviewableRun run = prompt.reviewableRun();
-    PlanReport approved = prompt.report();
+    PlanReport report = prompt.report();
     if (!run.plan().canApply()) {
-      return finish(approved, resultWithoutWrites(run, unresolvedFailures));
+      return finish(report, resultWithoutWrites(run, unresolvedFailures));
     }
 
-    RevertRecorder recorder = recorderFor(approved, mountsOfSource(run));
+    RevertRecorder recorder = recorderFor(report, mountsOfSource(run));
+    // This takes the backup, and may prompt. The user can still cancel, so record the start after.
     boolean shouldProceed = recorder.begin(/* mayAsk= */ isOnTerminal);
     if (!shouldProceed) {
-      return finish(approved, RunResult.of(Status.CANCELLED));
+      return finish(report, RunResult.of(Status.CANCELLED));
     }
 
     runRecord.recordStart(backupDecider.readTokenStatus());
-    RunResult result = write(run, approved, recorder).withRemaining(unresolvedFailures);
+    RunResult result = write(run, report, recorder).withRemaining(unresolvedFailures);
 
     // Rebuild the report after the writes, because the commands that the result suggests depend on
     // which paths still differ.
-    PlanReport reportAfterWrites =
-        run.report(approved.downtime()).excluding(approved.excludedPaths());
+    PlanReport reportAfterWrites = run.report(report.downtime()).excluding(report.excludedPaths());
     runRecord.recordPlan(reportAfterWrites);
     return finish(reportAfterWrites, result);
   }
@@ -262,7 +262,7 @@ public record PlanExecution(
    */
   public RunResult applyWithoutSnapshot(WritePlan writes, PlanReport report)
       throws IOException, InterruptedException {
-    RevertRecorder recorder = recorderFor(report, Optional.empty());
+    RevertRecorder recorder = recorderFor(report, /* source= */ Optional.empty());
     PlanRunner runner = new PlanRunner(writes, PollingClock.REAL_TIME, _ -> {});
     boolean shouldProceed = recorder.begin(/* mayAsk= */ true);
     if (!shouldProceed) {
@@ -291,6 +291,7 @@ public record PlanExecution(
         pausePlan.isPresent()
             ? pauseRunner(pausePlan.get(), pauseReport.orElseThrow(), recorder)
             : PauseWriter.NONE;
+    // Free the disk space only now, because nothing can be planned afterwards.
     run.plannedRun().deleteTemporarySnapshot();
     PlanRunner runner = runnerWithProgress(run);
     runRecord.trackWritesOf(runner);

@@ -111,12 +111,12 @@ public final class PlanOptions {
       CommandContext context, boolean hasYesOption, PauseOptions pauseOptions) {
     return new Interaction(
         context.isInteractive(),
-        dryRun || out.isPresent(),
+        /* isDryRun= */ dryRun || out.isPresent(),
         hasYesOption,
-        pauseOptions.confirmedHost().isPresent(),
-        json,
-        out.isPresent(),
-        plan.isPresent());
+        /* hasConfirmOption= */ pauseOptions.confirmedHost().isPresent(),
+        /* hasJsonOption= */ json,
+        /* hasOutOption= */ out.isPresent(),
+        /* appliesSavedPlan= */ plan.isPresent());
   }
 
   /** Returns whether to print lists in full: with {@code --all}, or for a script. */

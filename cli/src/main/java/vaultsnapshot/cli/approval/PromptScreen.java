@@ -43,7 +43,7 @@ final class PromptScreen {
     }
     rowsShown += recap.heightOf(prompt) + ROWS_OF_REPLY;
     context.print(choicesLine);
-    return context.askForLine(question, "an answer");
+    return context.askForLine(question, /* expectedAnswer= */ "an answer");
   }
 
   /** Pages through details that begin with the plan's header. */

@@ -50,6 +50,7 @@ final class RequestTexts {
         .ifPresent(version -> words.add("--live-version " + version.number()));
     request.permissions().forEach(option -> words.add(optionText(option)));
     addLabeledLines("Command:", Stream.of(String.join(" ", words)));
+    // "Path" shows the paths from the command line, and "Listed" those from the --paths file.
     Set<RequestedPath> typedPaths = Set.copyOf(request.typed());
     addLabeledLines(
         "Copies:",

@@ -40,6 +40,7 @@ public interface ReviewableRun extends Replannable<ReviewableRun> {
     return plannedRun().comparedPaths();
   }
 
+  /** Describes the plan for display and saving. {@code downtime} is that of its pause, if any. */
   PlanReport report(Optional<PlanReport.Downtime> downtime)
       throws IOException, InterruptedException;
 
@@ -55,18 +56,21 @@ public interface ReviewableRun extends Replannable<ReviewableRun> {
    */
   ReviewableRun excluding(FullPath path) throws IOException, InterruptedException;
 
+  /** Returns what the user must confirm. It asks nothing, but may send requests to Vault. */
   Confirmations approval(PauseOptions options) throws IOException, InterruptedException;
 
   /**
-   * Returns the temporary file of the snapshot to recover from. Its progress line is also used to
-   * count the writes.
+   * Returns the file of the snapshot to recover from, or nothing if the data comes from the running
+   * cluster. The file owns the terminal's progress line, which also counts the writes.
    */
   Optional<TemporarySnapshot> sourceSnapshotFile();
 
+  /** Adds the skipped items to the result. For {@code undo}, verifies the writes in Vault. */
   default RunResult finalResult(RunResult writeResult) throws IOException, InterruptedException {
     return plannedRun().finalResult(writeResult);
   }
 
+  /** Returns the MACs that show whether a saved plan is out of date. */
   default PlanMacs macs(PlanReport report) {
     Optional<OpenSnapshot> source = plannedRun().findSourceSnapshot();
     if (source.isEmpty()) {

@@ -66,8 +66,8 @@ public final class ShowCommand implements Callable<Integer> {
     List<Line> requestLines = RequestTexts.render(planFile, OVERVIEW_PATH_LIMIT);
     Line.print(planFile.renderOverview(requestLines, layout, now), context.out(), layout);
     try {
-      if (context.ask(question, "an answer").isEmpty()) {
-        Pager.showPages(context, planFile.report(), details, "q to quit", "");
+      if (context.ask(question, /* expectedAnswer= */ "an answer").isEmpty()) {
+        Pager.showPages(context, planFile.report(), details, "q to quit", /* menuText= */ "");
       }
     } catch (InputEndedException inputEnded) {
       context.print("");

@@ -76,7 +76,7 @@ public final class ManualBackup {
           new BackupRequest(
               BackupRequest.Action.BACKUP,
               context.clock().instant(),
-              Optional.empty(),
+              /* oldEventTime= */ Optional.empty(),
               Optional.of(label),
               UUID.randomUUID().toString());
       return new Backup(dependencies)

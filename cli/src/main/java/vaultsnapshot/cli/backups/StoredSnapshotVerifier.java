@@ -61,6 +61,7 @@ final class StoredSnapshotVerifier {
     SnapshotName name = SnapshotSelector.resolveName(context, connection, argument);
     Optional<Instant> cutoff = SnapshotSelector.parseCutoff(argument);
     if (cutoff.isPresent()) {
+      // A deleted snapshot between this one and the typed time would have been selected instead.
       reportDeleted(other ->
           !other.scheduledAt().isBefore(name.scheduledAt())
               && !other.scheduledAt().isAfter(cutoff.get())

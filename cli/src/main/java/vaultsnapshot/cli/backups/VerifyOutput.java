@@ -30,7 +30,7 @@ final class VerifyOutput {
     this.printsJson = printsJson;
   }
 
-  /** Adds a snapshot's result. --max-age applies to the first. */
+  /** Adds a snapshot's result. Add the newest first, because --max-age applies only to that. */
   void addChecked(SnapshotResult result, Optional<Instant> time) {
     Optional<String> ageProblem =
         hasCheckedAge ? Optional.empty() : maxAge.findProblem(context, time);
@@ -43,7 +43,7 @@ final class VerifyOutput {
     }
   }
 
-  /** Adds a snapshot that was missing from the start, so that its age doesn't count. */
+  /** Adds a snapshot of which only the receipt is left. --max-age skips it. */
   void addDeleted(SnapshotResult result) {
     badResults.add(result);
     add("BAD", new ResultWithTime(result, Optional.empty(), Optional.empty()));

@@ -82,7 +82,7 @@ public final class RestoreStageTexts {
     };
   }
 
-  /** Never suggests writing the quota configuration, from which {@code end-pause} reads. */
+  /** Suggests no change to the quota configuration, because {@code end-pause} still needs it. */
   private static String stuckPauseAdvice(List<String> paths, String vaultCliName) {
     String advice =
         "The pause hasn't fully ended, so clients may still get HTTP 429. The CLI couldn't reset %s. Don't edit %s, which may still hold your original settings. With an administrator's token, run: %s"

@@ -31,9 +31,9 @@ public final class StateDirectory {
   /**
    * Returns the directories to try, the preferred one first.
    *
-   * <p>After {@code sudo -E}, root prefers its own home. If it created {@code ~/.local} in the
-   * user's, that user's later runs couldn't save a backup. But root keeps a state directory that it
-   * already has there, because in a container, {@code HOME} may be the only lasting volume.
+   * <p>After {@code sudo -E}, root prefers its own home: a root-owned {@code ~/.local} would keep
+   * the user's later runs from saving a backup. The exception is a state directory that root
+   * already has in {@code HOME}, because in a container, that may be the only persistent volume.
    */
   public static List<Path> candidates(CommandContext context) {
     String xdgStateHome = context.variables().getOrDefault("XDG_STATE_HOME", "");
@@ -42,15 +42,15 @@ public final class StateDirectory {
       return List.of(Path.of(xdgStateHome, NAME));
     }
     Path home = context.resolveFile("~/").toAbsolutePath();
+    Path directory = home.resolve(PATH_IN_HOME);
+    if (!isRootInAnotherUsersHome(home) || belongsToRoot(directory)) {
+      return List.of(directory);
+    }
     Optional<Path> directoryInRootHome =
         HomeDirectory.fromPasswd()
-            .filter(
-                _ -> isRootInAnotherUsersHome(home) && !belongsToRoot(home.resolve(PATH_IN_HOME)))
             .map(rootHome -> rootHome.resolve(PATH_IN_HOME))
             .filter(StateDirectory::canBeCreated);
-    return Stream.concat(directoryInRootHome.stream(), Stream.of(home.resolve(PATH_IN_HOME)))
-        .distinct()
-        .toList();
+    return Stream.concat(directoryInRootHome.stream(), Stream.of(directory)).distinct().toList();
   }
 
   public static Path preferredPath(CommandContext context) {
@@ -86,7 +86,7 @@ public final class StateDirectory {
         .formatted(Printable.shellWord(directory.toString()), detail);
   }
 
-  /** The failures of the server and the network arrive explained, and those of a disk don't. */
+  /** Server and network errors are ExplainedExceptions, so any other comes from the disk. */
   private static boolean isWriteFailure(IOException failure) {
     return !(failure instanceof ExplainedException);
   }

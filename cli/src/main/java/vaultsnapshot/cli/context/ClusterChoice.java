@@ -28,6 +28,8 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
  * The option {@code --cluster}, and the CloudFormation stack that supplies a command's bucket. The
  * stack is queried only if SNAPSHOT_BUCKET isn't set, because CloudFormation can be down in an
  * outage. The stack never supplies Vault's address.
+ *
+ * <p>Until {@link #resolveStack} has run, all other methods act as if there were no stack.
  */
 public final class ClusterChoice {
   private static final String BUCKET_VARIABLE = "SNAPSHOT_BUCKET";
@@ -92,38 +94,42 @@ public final class ClusterChoice {
    */
   public void resolveStack(CommandContext context) throws IOException {
     Environment environment = new Environment(context.variables(), new InputProblems());
-    Optional<String> variable = environment.text(CLUSTER_VARIABLE);
-    if (option.isPresent() && variable.isPresent() && !option.equals(variable)) {
+    Optional<String> clusterVariable = environment.text(CLUSTER_VARIABLE);
+    if (option.isPresent() && clusterVariable.isPresent() && !option.equals(clusterVariable)) {
       throw new InvalidInputException(
           "--cluster differs from CLUSTER_NAME, which is %s. Unset CLUSTER_NAME and SNAPSHOT_BUCKET, or omit --cluster"
-              .formatted(variable.get()));
+              .formatted(clusterVariable.get()));
     }
     if (isStackResolved) {
       return;
     }
-    if (environment.text(BUCKET_VARIABLE).isPresent()) {
-      isStackResolved = true;
-      // With CLUSTER_NAME set too, the user has chosen this cluster's bucket explicitly.
-      if (option.isPresent() && variable.isEmpty()) {
-        context.warn(
-            "Warning: Using the bucket %s, because SNAPSHOT_BUCKET is set. If the cluster %s is backed up to a different bucket, unset SNAPSHOT_BUCKET."
-                .formatted(environment.text(BUCKET_VARIABLE).orElseThrow(), option.get()));
-      }
-      return;
+
+    Optional<String> bucket = environment.text(BUCKET_VARIABLE);
+    if (bucket.isEmpty()) {
+      lookUpStack(context, clusterVariable);
+    } else if (option.isPresent() && clusterVariable.isEmpty()) {
+      // With CLUSTER_NAME set too, the user would have chosen this cluster's bucket explicitly.
+      context.warn(
+          "Warning: Using the bucket %s, because SNAPSHOT_BUCKET is set. If the cluster %s is backed up to a different bucket, unset SNAPSHOT_BUCKET."
+              .formatted(bucket.get(), option.get()));
     }
+    isStackResolved = true;
+  }
+
+  /** Uses {@code --cluster}, or else samconfig.toml, or else a search of the Region. */
+  private void lookUpStack(CommandContext context, Optional<String> cluster) throws IOException {
     try {
       StackFinder finder = createStackFinder(context);
       stack =
-          option.isPresent() ? Optional.of(finder.find(option)) : finder.findViaSamConfig(variable);
+          option.isPresent() ? Optional.of(finder.find(option)) : finder.findViaSamConfig(cluster);
       if (stack.isEmpty() && mayGuessStack()) {
-        searchRegion(finder, variable);
+        searchRegion(finder, cluster);
       }
     } catch (InvalidInputException invalidInput) {
       throw new InvalidInputException(withWorkaroundHint(invalidInput));
     } catch (ExplainedException failure) {
       throw new ExplainedException(withWorkaroundHint(failure), failure);
     }
-    isStackResolved = true;
     if (stack.isPresent() && option.isEmpty()) {
       context.inform(
           "Reading the snapshots of %s, from the stack %s."
@@ -137,6 +143,7 @@ public final class ClusterChoice {
         + "\nTo work without the stack, set SNAPSHOT_BUCKET and CLUSTER_NAME.";
   }
 
+  /** {@code open --record} may not guess, because it records a restore test for the cluster. */
   private boolean mayGuessStack() {
     // Picocli injects only this mixin's own CommandSpec, so reach the parsed command line through
     // the command that the --cluster option belongs to.
@@ -188,10 +195,7 @@ public final class ClusterChoice {
     return option.isPresent() ? variablesForReading(variables) : variables;
   }
 
-  /**
-   * Returns the stack's value for ENCRYPTION_KEY, if an upload may have failed because that
-   * variable doesn't have this value.
-   */
+  /** Advises setting ENCRYPTION_KEY to the stack's KMS key, if an upload may have needed that. */
   public Optional<String> keyAdviceFor(Throwable failure, Map<String, String> variables) {
     boolean mayNeedKey =
         Failures.causeChain(failure).stream()

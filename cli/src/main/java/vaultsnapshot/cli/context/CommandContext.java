@@ -35,11 +35,11 @@ import vaultsnapshot.recovery.snapshot.seal.SealAccess;
 import vaultsnapshot.vault.VaultVariables;
 
 /**
- * The environment variables, streams and clock of a command.
+ * What a command gets from its process: environment variables, streams, clock and shared options.
+ * It also prints and prompts. The {@code with} methods return copies that share the mutable parts.
  *
  * @param isInteractive whether a user can answer questions and watch the progress
- * @param workingDirectory the absolute path of the directory in which a restore or a pause saves
- *     its backup
+ * @param workingDirectory the absolute path in which a restore or a pause saves its backup
  */
 public record CommandContext(
     Map<String, String> variables,
@@ -106,7 +106,7 @@ public record CommandContext(
     layouts.out().println(out, line, Layout.Colour.NONE);
   }
 
-  /** Prints a line to standard output, unless its kind has another place. */
+  /** Prints a line to standard output, unless the output mode puts this kind of text elsewhere. */
   public void print(TextKind kind, String line) {
     printByKind(kind, line, this::print);
   }
@@ -116,7 +116,7 @@ public record CommandContext(
     Line.print(lines, out, layouts.out());
   }
 
-  /** Prints a plan, whose header names the snapshots that were read for it. */
+  /** Prints a plan, and discards the pending lines about snapshots, which its header repeats. */
   public void printPlan(List<Line> lines) {
     outputState.drainSnapshotLines();
     printLines(lines);

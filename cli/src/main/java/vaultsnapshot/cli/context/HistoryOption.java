@@ -8,8 +8,8 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.history.HistoryAddress;
 
 /**
- * The option {@code --history}. No variable sets it, because a leftover export would select the
- * snapshots of a job that has stopped.
+ * The option {@code --history}. No environment variable sets it, because a leftover export would
+ * select the snapshots of a job that has stopped.
  */
 public final class HistoryOption {
   public static final String OPTION = "--history";

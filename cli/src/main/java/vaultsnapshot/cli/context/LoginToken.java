@@ -60,8 +60,8 @@ public final class LoginToken {
     Path vaultConfig = resolveConfigFile(environment.text("VAULT_CONFIG_PATH").orElse("~/.vault"));
     Path baoConfig = resolveConfigFile(baoVariable("CONFIG_PATH").orElse("~/.bao"));
 
-    // If a helper is configured, use its result even if that is empty. ~/.vault-token could only
-    // have an old token from before the helper was set up.
+    // Use the preferred helper's result even if that is empty. ~/.vault-token could only have an
+    // old token from before the helper was set up.
     Optional<String> helperToken = runHelperIfConfigured(usesBao ? baoConfig : vaultConfig);
     if (helperToken.isPresent()) {
       return helperToken.get();
