@@ -10,10 +10,7 @@ import vaultsnapshot.core.tasks.IoRunnable;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.VaultClient;
 
-/**
- * Runs calls on a small thread pool. This speeds up requests, which spend most of their time
- * waiting for the server.
- */
+/** Runs calls on a small thread pool, because requests mostly wait for the server. */
 public final class ParallelCalls {
   /** The default number of concurrent calls, most of which are requests to Vault. */
   public static final int DEFAULT_THREADS = VaultClient.DEFAULT_PARALLELISM;
@@ -21,10 +18,7 @@ public final class ParallelCalls {
   private final ExecutorService executor;
   private final CompletionService<Boolean> completionService;
 
-  /**
-   * The number of unfinished calls above which adding a call blocks. This limits the memory of
-   * queued calls.
-   */
+  /** Adding a call blocks above this number, which limits the memory of queued calls. */
   private final int maxPending;
 
   private int pendingCount;
@@ -45,10 +39,6 @@ public final class ParallelCalls {
     run(DEFAULT_THREADS, callProducer);
   }
 
-  /**
-   * Runs the calls that {@code callProducer} adds, at most {@code threadCount} at a time, and waits
-   * for all of them.
-   */
   public static void run(int threadCount, Receiver<ParallelCalls> callProducer)
       throws IOException, InterruptedException {
     ParallelCalls calls = new ParallelCalls(threadCount);
@@ -63,9 +53,8 @@ public final class ParallelCalls {
   }
 
   /**
-   * Submits a call, and blocks while too many are pending.
-   *
-   * @throws IOException if an earlier call failed
+   * Blocks while too many calls are pending, and throws if an earlier one failed. Only the
+   * producer's thread may add calls.
    */
   public void add(IoRunnable call) throws IOException, InterruptedException {
     awaitPendingAtMost(maxPending);
@@ -76,10 +65,7 @@ public final class ParallelCalls {
     });
   }
 
-  /**
-   * Waits until at most {@code allowedPending} calls are unfinished. Also checks every call that
-   * has already finished, so that a failure is thrown before many more calls start.
-   */
+  /** Also checks all finished calls, so that a failure is thrown before many more calls start. */
   private void awaitPendingAtMost(int allowedPending) throws IOException, InterruptedException {
     Future<Boolean> finishedCall;
     while ((finishedCall =

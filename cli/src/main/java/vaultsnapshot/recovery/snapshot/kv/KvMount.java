@@ -29,19 +29,12 @@ public record KvMount(String path, String dataStoragePrefix, boolean isVersioned
     };
   }
 
-  /**
-   * Returns the mount's whole storage prefix. For KV v2, this is the parent of {@code
-   * dataStoragePrefix}, because that engine keeps its entries one level deeper, under a second
-   * UUID.
-   */
+  /** KV v2 keeps its entries one level below the mount's prefix, under a second UUID. */
   String mountStoragePrefix() {
     return isVersioned ? dataStoragePrefix.replaceFirst("[^/]+/$", "") : dataStoragePrefix;
   }
 
-  /**
-   * Returns the storage prefix under which each secret has exactly one entry: its metadata in KV
-   * v2, or the secret itself in KV v1.
-   */
+  /** Returns the prefix with one entry per secret: its metadata in KV v2, its data in KV v1. */
   public String listingStoragePrefix() {
     return isVersioned ? dataStoragePrefix + "metadata/" : dataStoragePrefix;
   }

@@ -25,10 +25,7 @@ public final class KvPathCipher {
       "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
   private static final int BASE = DIGITS.length();
 
-  /**
-   * The number of base-62 digits that one division produces, which is the most that fit into an
-   * int. Dividing a BigInteger once per digit would be slow.
-   */
+  /** The most digits that fit into an int. One BigInteger division per digit would be slow. */
   private static final int DIGITS_PER_GROUP = 5;
 
   private static final BigInteger GROUP_DIVISOR = BigInteger.valueOf(BASE).pow(DIGITS_PER_GROUP);
@@ -38,10 +35,7 @@ public final class KvPathCipher {
 
   private final KvMount mount;
 
-  /**
-   * The result of HKDF's extract step for the key that encrypts secret names. It is the same for
-   * all names, so it is computed once.
-   */
+  /** The result of HKDF's extract step, which is the same for all names. */
   private final byte[] extractedKey;
 
   private record Policy(Map<String, Key> keys) {}
@@ -57,10 +51,7 @@ public final class KvPathCipher {
     this.extractedKey = Sha256.hmac(new byte[32], key);
   }
 
-  /**
-   * Creates an instance from the key with which the engine encrypts secret names. Returns nothing
-   * if that key is missing from the snapshot or has an unknown format.
-   */
+  /** Returns nothing if the engine's key for names is missing or has an unknown format. */
   public static Optional<KvPathCipher> of(Namespace namespace, KvMount mount) throws IOException {
     try (EntryReader reader = namespace.openSnapshotReader()) {
       if (!reader.find(mount.dataStoragePrefix() + "policy/metadata")) {
@@ -69,8 +60,7 @@ public final class KvPathCipher {
       byte[] content = namespace.decrypt(reader);
       try {
         Key key = StoredJson.read(reader.key(), content, Policy.class).keys().get(KEY_VERSION);
-        return Optional.ofNullable(key)
-            .map(storedKey -> new KvPathCipher(mount, storedKey.bytes()));
+        return Optional.ofNullable(key).map(stored -> new KvPathCipher(mount, stored.bytes()));
       } catch (IOException | IllegalArgumentException unknownFormat) {
         return Optional.empty();
       }
@@ -93,10 +83,7 @@ public final class KvPathCipher {
     return key.toString();
   }
 
-  /**
-   * Decrypts the storage key of a secret's metadata, and returns the secret's path below its mount.
-   * Returns nothing if the storage key can't be decrypted.
-   */
+  /** Returns the secret's path below its mount, or nothing if the storage key doesn't decrypt. */
   public Optional<String> decryptName(String metadataKey) {
     String parentPath =
         mount
@@ -142,10 +129,7 @@ public final class KvPathCipher {
     return KEY_VERSION + ":" + Base64.getEncoder().encodeToString(ciphertext);
   }
 
-  /**
-   * Returns one output block of HKDF-SHA256's expand step (RFC 5869), with the parent path as its
-   * info.
-   */
+  /** Returns one block of HKDF-SHA256's expand step (RFC 5869). The parent path is its info. */
   private byte[] hkdfExpand(byte[] previousBlock, String parentPath, int blockNumber) {
     byte[] info = (parentPath + (char) blockNumber).getBytes(StandardCharsets.UTF_8);
     byte[] message = Arrays.copyOf(previousBlock, previousBlock.length + info.length);

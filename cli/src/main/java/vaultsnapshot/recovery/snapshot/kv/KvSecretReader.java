@@ -74,10 +74,7 @@ public record KvSecretReader(Namespace namespace) {
     }
   }
 
-  /**
-   * Lists the secrets at and below a path, and returns the KV engines that were searched. It
-   * doesn't check whether the snapshot has all of those engines' secrets.
-   */
+  /** Returns the engines that were searched, without checking that they are complete. */
   private List<KvMount> listReadable(String path, Consumer<ListedSecret> found) throws IOException {
     String prefix = path.isEmpty() ? "" : path + "/";
     List<KvMount> mounts =
@@ -153,8 +150,7 @@ public record KvSecretReader(Namespace namespace) {
       return new JsonObject();
     }
     try (EntryReader reader = namespace.openSnapshotReader()) {
-      // An engine whose settings were never changed has no config entry. An empty message gives the
-      // defaults.
+      // There is no entry until the settings are changed. An empty message gives the defaults.
       byte[] settings =
           reader.find(mount.get().dataStoragePrefix() + "config")
               ? namespace.decrypt(reader)
@@ -218,21 +214,13 @@ public record KvSecretReader(Namespace namespace) {
     return () -> new KvSecret(path, StoredJson.parse(path, data.read()));
   }
 
-  /**
-   * Reads one version of a secret.
-   *
-   * @param version the version to read, or empty for the newest
-   * @throws IOException if the snapshot doesn't contain the secret or the version
-   */
+  /** Reads the given version, or else the newest. Fails if the snapshot doesn't contain it. */
   public KvSecret read(String path, Optional<Long> version)
       throws IOException, InterruptedException {
     return find(path, version).read();
   }
 
-  /**
-   * Finds one version of a secret, and fails if the snapshot doesn't contain it. The secret's data
-   * is decrypted only when the result is read.
-   */
+  /** Fails if the version is missing. Its data is decrypted only when the result is read. */
   public LazyContent<KvSecret> find(String path, Optional<Long> version)
       throws IOException, InterruptedException {
     KvMount mount = requireKvMount(path);
@@ -273,12 +261,7 @@ public record KvSecretReader(Namespace namespace) {
     return metadata.resolveVersionNumber(version);
   }
 
-  /**
-   * Returns an error message if the snapshot has no data for the requested version of a secret, or
-   * nothing if it has.
-   *
-   * @param version the requested version, or empty for the newest
-   */
+  /** Returns an error message if the given version, or else the newest, has no data. */
   public static Optional<String> unreadableVersionMessage(
       String path, KvMetadata metadata, Optional<Long> version) {
     long number = metadata.resolveVersionNumber(version);
@@ -335,8 +318,7 @@ public record KvSecretReader(Namespace namespace) {
   private void requireNoneMistyped(Collection<String> paths) throws IOException {
     Map<String, String> messagesByIntendedPath = new HashMap<>();
     for (String path : paths) {
-      // Check for the API's form of the path, with data/ or metadata/, which people copy from
-      // policies and logs.
+      // People copy the API's form of a path, with data/ or metadata/, from policies and logs.
       String pathWithoutApiSegment = path.replaceFirst("/(data|metadata)/", "/");
       if (!pathWithoutApiSegment.equals(path)) {
         messagesByIntendedPath.put(
@@ -346,7 +328,10 @@ public record KvSecretReader(Namespace namespace) {
                 .formatted(path, pathWithoutApiSegment));
       }
       String prefix = path.endsWith("/") ? path : path + "/";
-      messagesByIntendedPath.put(prefix, prefixNotSecretMessage(path));
+      messagesByIntendedPath.put(
+          prefix,
+          "%s is a path that contains secrets, not a secret itself. List its secrets with 'kv list'. To recover all of them, end the path with a slash."
+              .formatted(path));
     }
     List<String> found = new ArrayList<>();
     listReadable(
@@ -361,10 +346,5 @@ public record KvSecretReader(Namespace namespace) {
     if (!found.isEmpty()) {
       throw new ExplainedException(found.getFirst());
     }
-  }
-
-  private String prefixNotSecretMessage(String path) {
-    return "%s is a path that contains secrets, not a secret itself. List its secrets with 'kv list'. To recover all of them, end the path with a slash."
-        .formatted(path);
   }
 }

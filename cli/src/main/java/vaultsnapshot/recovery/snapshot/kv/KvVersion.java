@@ -12,7 +12,6 @@ import java.util.Optional;
  */
 public record KvVersion(
     long number, Instant writtenAt, State state, boolean isCurrent, Optional<String> author) {
-
   public enum State {
     READABLE,
     DELETED,
@@ -30,10 +29,7 @@ public record KvVersion(
     return state == State.READABLE;
   }
 
-  /**
-   * Returns whether both are the same version. Numbers repeat after a secret is recreated or a
-   * cluster is restored, so times count too.
-   */
+  /** Compares times too, because numbers repeat after a secret is recreated or restored. */
   public boolean isSameAs(KvVersion other) {
     return number == other.number && writtenAt.equals(other.writtenAt);
   }

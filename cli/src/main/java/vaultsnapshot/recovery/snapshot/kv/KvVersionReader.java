@@ -76,10 +76,6 @@ public final class KvVersionReader {
     read(foundAllKeys ? keys : List.of(mount.listingStoragePrefix()), filter, receiver);
   }
 
-  private KvMetadata readMetadata(EntryReader entry) throws IOException {
-    return KvMetadata.read(entry.key(), namespace.decrypt(entry));
-  }
-
   private void read(
       Collection<String> prefixes, VersionFilter filter, LazyContent.Visitor<KvSecret> receiver)
       throws IOException, InterruptedException {
@@ -88,7 +84,7 @@ public final class KvVersionReader {
     try (EntryReader reader = namespace.openSnapshotReader()) {
       for (String prefix : EntryReader.inStoredOrder(prefixes)) {
         while (reader.next(prefix)) {
-          KvMetadata secret = readMetadata(reader);
+          KvMetadata secret = KvMetadata.read(reader.key(), namespace.decrypt(reader));
           filter
               .chooseVersion(secret, reader.archive().time())
               .ifPresent(number -> selectedVersions.add(new Version(secret, number)));
@@ -152,10 +148,7 @@ public final class KvVersionReader {
         throws IOException, InterruptedException;
   }
 
-  /**
-   * Passes the data of each version to the receiver, and returns the versions whose data is missing
-   * from the snapshot.
-   */
+  /** Passes each version's data to the receiver, and returns the versions that have none. */
   private List<Version> readData(EntryReader reader, List<Version> versions, DataReceiver receiver)
       throws IOException, InterruptedException {
     if (!reader.find(mount.dataStoragePrefix() + "salt")) {

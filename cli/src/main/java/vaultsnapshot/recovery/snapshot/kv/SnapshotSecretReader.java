@@ -12,7 +12,6 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
 
 /** Reads the versions at one path of a snapshot's KV engine. The secret may not exist. */
 public final class SnapshotSecretReader {
-
   private final Namespace namespace;
   private final NamespacedMount mount;
   private final String name;

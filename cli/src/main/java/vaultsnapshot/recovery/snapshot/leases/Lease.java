@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * The lease of a dynamic secret or of a token. It contains no secret, but its strings are
- * user-supplied.
+ * user-supplied, so escape them for printing.
  *
  * @param namespace the namespace's path with a trailing slash; empty for the root namespace
  * @param id the lease ID, as {@code vault lease lookup} and {@code revoke} accept it in that
@@ -22,18 +22,12 @@ public record Lease(
     Optional<String> loginRole,
     Optional<Instant> expiresAt,
     boolean isRenewable) {
-
-  /**
-   * Returns the path that issued the lease, with its namespace, such as {@code
-   * team/database/creds/app}.
-   */
+  /** Returns the full path that issued the lease, such as {@code team/database/creds/app}. */
   public String path() {
     return namespace + id.substring(0, Math.max(0, id.lastIndexOf('/')));
   }
 
-  /**
-   * Returns the label by which leases are grouped, such as {@code auth/approle/login (role web)}.
-   */
+  /** Returns the issuing path and the role, such as {@code auth/approle/login (role web)}. */
   public String groupLabel() {
     return path() + loginRole.map(name -> " (role " + name + ")").orElse("");
   }

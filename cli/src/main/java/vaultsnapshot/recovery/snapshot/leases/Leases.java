@@ -70,10 +70,7 @@ public final class Leases {
             && !isIrrevocable);
   }
 
-  /**
-   * Returns the role that a token logged in with. Vault can leave {@code login_role} empty, so this
-   * falls back to the token's metadata, where most auth methods put the role.
-   */
+  /** Vault can leave {@code login_role} empty, but most methods put the role in the metadata. */
   private static Optional<String> loginRole(JsonObject storedLease, JsonObject auth) {
     JsonObject metadata = Json.objectOrEmpty(auth, "metadata");
     // Report no role for tokens from auth/token/. Their metadata is user-supplied, and their path

@@ -17,11 +17,8 @@ public final class RevokedTokens {
   private RevokedTokens() {}
 
   /**
-   * Counts the revoked tokens. Decrypts only the leases that are missing from the later snapshot,
-   * because there can be millions of others.
-   *
-   * @param namespace the namespace whose tokens are counted, including those of the namespaces
-   *     below it
+   * Counts the tokens of a namespace and of those below it. Decrypts only the leases that are
+   * missing from the later snapshot, because there can be millions of others.
    */
   public static long countBetween(
       OpenSnapshot earlierSnapshot, OpenSnapshot laterSnapshot, String namespace)

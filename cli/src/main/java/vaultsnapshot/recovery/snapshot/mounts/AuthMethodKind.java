@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /** Where each built-in auth method attaches policies. All paths are relative to the mount. */
 @SuppressWarnings("ImmutableEnumChecker") // The lists are unmodifiable.
 public enum AuthMethodKind {
-  // types, logins, mappings, configs, own policy fields
+  // Space-separated lists: types, roles or users, policy mappings, configs, extra policy fields.
   USERPASS("userpass", "users/", "", "", ""),
   ROLE_BASED("approle jwt oidc kubernetes aws azure gcp", "role/", "", "", ""),
   ALICLOUD_OR_OCI("alicloud oci", "role/", "", "", ""),
@@ -60,14 +60,14 @@ public enum AuthMethodKind {
         .toList();
   }
 
-  /** Returns the prefixes of the users or roles without which nobody can log in as them. */
+  /** Returns the prefixes of the roles or users that must exist for a login to succeed. */
   public List<String> loginItemPrefixes() {
     return loginItemPrefixes;
   }
 
   /**
-   * Returns the prefixes of the items that give policies to people whom another system
-   * authenticates. Without such an item, they may still log in, and escape its {@code deny} rules.
+   * Returns the prefixes of the items that give policies to externally authenticated people. If
+   * such an item is lost, they may still log in, without its policies' {@code deny} rules.
    */
   public List<String> mappingPrefixes() {
     return mappingPrefixes;

@@ -29,17 +29,11 @@ public record Mount(String table, JsonObject tableEntry) {
   private static final Set<String> UNSET_JSON_VALUES =
       Set.of("null", "0", "false", "\"\"", "[]", "{}");
 
-  /**
-   * The mount types that Vault and OpenBao both have, although their plugin catalogs don't list
-   * them.
-   */
+  /** The types that both Vault and OpenBao have, although their plugin catalogs omit them. */
   private static final Set<String> UNCATALOGED_BUILT_IN_TYPES =
       Set.of("system", "cubbyhole", "identity", "token", "generic", "database");
 
-  /**
-   * The mount types that never connect to external systems. {@code cert} isn't one, because it
-   * downloads CRLs.
-   */
+  /** The types that never connect to external systems. {@code cert} does, to download CRLs. */
   private static final Set<String> SELF_CONTAINED_TYPES =
       Set.of(
           "kv",
@@ -58,8 +52,6 @@ public record Mount(String table, JsonObject tableEntry) {
   /**
    * Reads a mount from the mount table at the storage key {@code key}. The mount's JSON is kept
    * whole, because it may be written to other snapshots.
-   *
-   * @throws ExplainedException if the mount lacks a field that this class needs
    */
   public static Mount read(String key, String table, JsonObject tableEntry)
       throws ExplainedException {
@@ -76,10 +68,7 @@ public record Mount(String table, JsonObject tableEntry) {
     return Json.text(tableEntry, field).orElse("");
   }
 
-  /**
-   * Returns the mount's {@code backend_aware_uuid}. KV v2 stores its data under a storage prefix
-   * with this name, inside the mount's own storage prefix ({@link #storagePrefix}).
-   */
+  /** Returns the UUID under which KV v2 stores its data, inside {@link #storagePrefix}. */
   public String backendUuid() {
     return textField("backend_aware_uuid");
   }
@@ -89,17 +78,13 @@ public record Mount(String table, JsonObject tableEntry) {
     return (isAuthMethod() ? "auth/" : "") + textField("path");
   }
 
-  /** Returns a copy of this mount at another {@link #path}. */
   public Mount withPath(String path) {
     JsonObject movedEntry = tableEntry.deepCopy();
     movedEntry.addProperty("path", isAuthMethod() ? path.substring("auth/".length()) : path);
     return new Mount(table, movedEntry);
   }
 
-  /**
-   * Returns whether the server creates this mount in every namespace, as it does {@code sys/} and
-   * {@code auth/token/}.
-   */
+  /** Returns whether every namespace has this mount, like {@code sys/} and {@code auth/token/}. */
   public boolean isDefaultMount() {
     return !isUserMounted() || typeWithoutNsPrefix().equals("token");
   }
@@ -109,11 +94,7 @@ public record Mount(String table, JsonObject tableEntry) {
     return textField("type");
   }
 
-  /**
-   * Returns a mount's type and version, such as {@code KV v2} or {@code pki}.
-   *
-   * @param mount the mount's entry in a mount table or in a response of the server
-   */
+  /** Returns a text such as {@code KV v2} or {@code pki}, for a stored or an API mount entry. */
   public static String typeAndVersionOf(JsonObject mount) {
     String type = Json.text(mount, "type").orElse("");
     if (!Set.of("kv", "generic").contains(type)) {
@@ -123,15 +104,13 @@ public record Mount(String table, JsonObject tableEntry) {
     return version.equals(Optional.of("2")) ? KV_V2 : KV_V1;
   }
 
-  /** Returns the mount's type, and for KV its version too. */
   public String typeAndVersion() {
     return typeAndVersionOf(tableEntry);
   }
 
   /** Returns the catalog path of the mount's plugin, such as {@code auth/ldap}. */
   public String pluginCatalogPath() {
-    // Before Vault 1.0, all external plugins had the type "plugin", and their name was in the
-    // mount's config.
+    // Before Vault 1.0, external plugins had the type "plugin", with their name in the config.
     String name =
         Json.object(tableEntry, "config")
             .flatMap(config -> Json.text(config, "plugin_name"))
@@ -151,45 +130,28 @@ public record Mount(String table, JsonObject tableEntry) {
     return table.endsWith("auth");
   }
 
-  /**
-   * Returns whether every server supports this mount type, even if its plugin catalog doesn't list
-   * it.
-   */
   public boolean needsNoCatalogEntry() {
     return UNCATALOGED_BUILT_IN_TYPES.contains(typeWithoutNsPrefix());
   }
 
-  /**
-   * Returns the type without the {@code ns_} prefix, which some built-in mounts have inside a
-   * namespace.
-   */
+  /** Strips the {@code ns_} prefix that some built-in types have inside a namespace. */
   public String typeWithoutNsPrefix() {
     return type().startsWith("ns_") ? type().substring("ns_".length()) : type();
   }
 
-  /**
-   * Returns false for internal mounts such as {@code sys/} and {@code identity/}, which each server
-   * creates itself.
-   */
+  /** Returns false for internal mounts such as {@code sys/}, but true for {@code auth/token/}. */
   public boolean isUserMounted() {
-    // The agent registry counts as internal too: Vault 2.0 Community has that mount, but no way to
-    // use it.
+    // Vault 2.0 Community has an agent registry, but no way to use it.
     return !Set.of("system", "identity", "cubbyhole", "agent_registry")
         .contains(typeWithoutNsPrefix());
   }
 
-  /**
-   * Returns whether the mount is tainted. Vault taints a mount before removing it, and it stays
-   * tainted if its leases can't be revoked.
-   */
+  /** Vault taints a mount before removing it. It stays tainted if its leases can't be revoked. */
   public boolean isTainted() {
     return Json.flag(tableEntry, "tainted").orElse(false);
   }
 
-  /**
-   * Returns a pattern for the storage keys that a newly enabled, empty mount of this type already
-   * has.
-   */
+  /** Returns a pattern for the storage keys that a newly enabled, empty mount already has. */
   public Pattern initialKeysPattern() {
     return Pattern.compile(
         switch (typeAndVersionOf(tableEntry)) {
@@ -230,18 +192,11 @@ public record Mount(String table, JsonObject tableEntry) {
         : storedDuration;
   }
 
-  /**
-   * Returns whether the mount belongs to the root namespace according to its {@code namespace_id},
-   * which Vault Enterprise sets for mounts in other namespaces.
-   */
+  /** Vault Enterprise sets {@code namespace_id} for the mounts of other namespaces. */
   public boolean isInRootNamespace() {
     return Set.of("", "root").contains(Json.text(tableEntry, "namespace_id").orElse(""));
   }
 
-  /**
-   * Returns the mount's UUID, which names its storage prefix below {@code logical/} or {@code
-   * auth/}.
-   */
   public String uuid() {
     return textField("uuid");
   }
@@ -253,8 +208,7 @@ public record Mount(String table, JsonObject tableEntry) {
    * @param key the storage key, relative to the mount's prefix
    */
   public boolean triggersExternalChanges(String key) {
-    // In KV and cubbyhole mounts, users choose the storage keys, so a secret could match the
-    // pattern by accident.
+    // In these mounts, users choose the storage keys, so a secret could match by accident.
     return !Set.of("kv", "generic", "cubbyhole").contains(type())
         && EXTERNAL_CHANGE_TRIGGERS.matcher(key).lookingAt();
   }

@@ -9,10 +9,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * @param namespace the namespace's path without a trailing slash; empty for the root namespace
  */
 public record NamespacedMount(String namespace, Mount entry) {
-  /**
-   * Returns the mount's path with its namespace, because several namespaces can have the same mount
-   * path.
-   */
+  /** Includes the namespace, because several namespaces can have the same mount path. */
   public String pathText() {
     return path().text();
   }
@@ -21,27 +18,22 @@ public record NamespacedMount(String namespace, Mount entry) {
     return FullPath.of(namespace, entry.path());
   }
 
-  /** Returns the path of the mount's {@code tune} endpoint. */
   public FullPath tuningPath() {
     return FullPath.of(
         namespace, (entry.isAuthMethod() ? "sys/" : "sys/mounts/") + entry.path() + "tune");
   }
 
-  /**
-   * Returns the path of an item that this mount had while it was at {@code mountBeforeMove}'s path.
-   */
+  /** Returns an item's new path after the move. A path outside the old mount stays the same. */
   public FullPath pathAfterMove(FullPath itemPath, NamespacedMount mountBeforeMove) {
     return mountBeforeMove.path().contains(itemPath)
         ? path().resolve(itemPath.text().substring(mountBeforeMove.pathText().length()))
         : itemPath;
   }
 
-  /** Returns the same mount at another path in its namespace. */
   public NamespacedMount withPath(String path) {
     return new NamespacedMount(namespace, entry.withPath(path));
   }
 
-  /** Returns the mount's namespace as a path prefix. */
   public String namespacePrefix() {
     return FullPath.namespacePrefix(namespace);
   }
@@ -51,9 +43,7 @@ public record NamespacedMount(String namespace, Mount entry) {
     return entry.uuid();
   }
 
-  /**
-   * Returns the mount accessor, by which aliases, MFA enforcements and policies refer to the mount.
-   */
+  /** Aliases, MFA enforcements and policies refer to the mount by its accessor. */
   public String accessor() {
     return Json.text(entry.tableEntry(), "accessor").orElse("");
   }

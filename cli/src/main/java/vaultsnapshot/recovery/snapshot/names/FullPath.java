@@ -7,11 +7,7 @@ import java.util.List;
  * with a slash.
  */
 public record FullPath(String text) implements Comparable<FullPath> {
-  /**
-   * Returns the full path for a path that is relative to a namespace.
-   *
-   * @param namespace the namespace's path without a trailing slash; empty for the root namespace
-   */
+  /** Joins a namespace, which has no trailing slash and is empty for the root, and a path. */
   public static FullPath of(String namespace, String path) {
     return new FullPath(namespace.isEmpty() ? path : namespace + "/" + path);
   }
@@ -21,10 +17,7 @@ public record FullPath(String text) implements Comparable<FullPath> {
     return of(namespace, "").text();
   }
 
-  /**
-   * Returns the path as a user types it in a namespace. A path outside that namespace gets a
-   * leading slash.
-   */
+  /** Returns the path as typed in a namespace. A path outside it gets a leading slash. */
   public String relativeTo(String namespace) {
     String prefix = namespacePrefix(namespace);
     return text.startsWith(prefix) ? text.substring(prefix.length()) : "/" + text;
@@ -38,7 +31,7 @@ public record FullPath(String text) implements Comparable<FullPath> {
     return isPrefix() ? this : resolve("/");
   }
 
-  /** Returns this path with {@code name} appended. */
+  /** Appends {@code name} without a separator. */
   public FullPath resolve(String name) {
     return new FullPath(text + name);
   }

@@ -3,17 +3,11 @@ package vaultsnapshot.recovery.snapshot.names;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Lists a path's parent prefixes, so that callers can look them up instead of testing every
- * candidate prefix.
- */
+/** Lists a path's parent prefixes, so that callers can look them up in a set or map. */
 public final class PathPrefixes {
   private PathPrefixes() {}
 
-  /**
-   * Returns the path, and then each of its parent prefixes: {@code a/b/c}, {@code a/b/}, {@code
-   * a/}.
-   */
+  /** Returns the path and its parents, longest first: {@code a/b/c}, {@code a/b/}, {@code a/}. */
   public static List<String> selfAndParents(String path) {
     List<String> paths = new ArrayList<>(List.of(path));
     int slash = path.lastIndexOf('/', path.length() - 2);

@@ -24,13 +24,13 @@ public record PolicyName(String text) implements Comparable<PolicyName> {
     return spellings.stream().map(PolicyName::new).collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** Returns the policy's path in a namespace, which has no trailing slash. */
+  /** The namespace must have no trailing slash. */
   public FullPath pathIn(String namespace) {
     return FullPath.of(namespace, API_PREFIX + text);
   }
 
   /**
-   * Returns the path under which the server stores a policy, or nothing for any other path.
+   * Returns a policy's API path with its name normalized, or nothing for any other path.
    *
    * @param namespaces the cluster's namespaces, each with a trailing slash
    */

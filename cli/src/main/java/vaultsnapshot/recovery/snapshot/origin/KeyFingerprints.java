@@ -21,8 +21,7 @@ public record KeyFingerprints(int term, String recoveryKeySha256) {
     if (key.equals(SealFingerprint.RECOVERY_KEY_PATH)) {
       return new KeyFingerprints(term, Sha256.hex(value));
     }
-    // After each rotation, the server encrypts its copy of the root key with the new encryption
-    // key.
+    // After each rotation, the server re-encrypts its root key with the new encryption key.
     boolean isRootKey = key.equals("core/master") || key.equals("core/root-key");
     return isRootKey && Keyring.isEncrypted(value)
         ? new KeyFingerprints(Math.max(term, ByteBuffer.wrap(value).getInt()), recoveryKeySha256)

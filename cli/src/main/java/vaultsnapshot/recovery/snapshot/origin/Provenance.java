@@ -10,15 +10,15 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.SealKeys;
 
 /**
- * Decides whose a snapshot is, for every command that has the keys of the running cluster.
+ * Decides which cluster a snapshot comes from, for every command that has the keys of the running
+ * cluster.
  *
  * <p>Only keys count as proof. The owner of a test copy can put any cluster ID and node addresses
  * into a snapshot, and can copy encrypted records from the source's files. A different cluster ID
  * can therefore rule a snapshot out, but the same one proves nothing.
  *
- * @param isAuthentic whether the snapshot is {@linkplain Authenticity#AUTHENTIC authentic}. An own
- *     snapshot that isn't may have lost records, or have older ones
- * @param hasSameClusterId whether the snapshot has the cluster's ID
+ * @param isAuthentic whether the snapshot is {@linkplain Authenticity#AUTHENTIC authentic}. If not,
+ *     records may have been removed or replaced by older ones, even in a snapshot of this cluster
  */
 public record Provenance(Proof proof, boolean isAuthentic, boolean hasSameClusterId) {
   public enum Origin {
@@ -42,11 +42,7 @@ public record Provenance(Proof proof, boolean isAuthentic, boolean hasSameCluste
     NONE
   }
 
-  /**
-   * Compares the keys of a snapshot with those of the running cluster.
-   *
-   * @param cluster a fresh snapshot of that cluster, opened with its seal
-   */
+  /** {@code cluster} must be a fresh snapshot of the running cluster, opened with its seal. */
   public static Provenance of(OpenSnapshot snapshot, OpenSnapshot cluster) throws IOException {
     boolean isAuthentic = snapshot.isAuthentic() || areChecksumsSealedByCluster(cluster, snapshot);
     Optional<String> clusterId = clusterIdOf(cluster);
@@ -104,7 +100,8 @@ public record Provenance(Proof proof, boolean isAuthentic, boolean hasSameCluste
     if (rootKeys.isEmpty()) {
       return false;
     }
-    // A forger can copy the cluster's stored root key, and have a spare key open another keyring.
+    // Compare the root keys too. A forger can copy the cluster's encrypted root key into a snapshot
+    // whose own keyring is then opened by a spare key.
     boolean hasSameRootKeys =
         MessageDigest.isEqual(rootKeys.get(), snapshot.keyMaterial().rootKeyJson());
     Arrays.fill(rootKeys.get(), (byte) 0);

@@ -50,7 +50,7 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
 
   /**
    * Reads only the beginning of an archive, up to the entries in {@code core/} that show the seal,
-   * product and version. It doesn't verify the archive.
+   * product and version. It doesn't verify the archive, and leaves {@link #engineUuids} empty.
    */
   public static SnapshotOrigin readBeginning(InputStream archive) throws IOException {
     SnapshotOrigin origin = new SnapshotOrigin();
@@ -65,8 +65,7 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
           isPastCore = origin.sealEntries.containsKey(SealedSnapshot.SEAL_CONFIG_ENTRY);
         }
       }
-      // Policies are near the archive's end, so read that far only to tell Vault 2.0 from OpenBao
-      // 2.0.
+      // Policies are near the end, so read that far only to tell Vault 2.0 from OpenBao 2.0.
       if (ServerVersion.isOpenBaoVersion2Point0(origin.coreKeys)
           && reader.find(ServerVersion.VAULT_POLICY_ENTRY)) {
         origin.accept(reader.key(), reader.value());
@@ -75,7 +74,6 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
     return origin;
   }
 
-  /** Returns the newest version that the cluster ever ran. */
   public ServerVersion newestVersion() {
     return ServerVersion.highestEverRun(coreKeys);
   }
@@ -103,7 +101,6 @@ public final class SnapshotOrigin implements BiConsumer<String, byte[]> {
     return engineUuids;
   }
 
-  /** Returns the seal of the cluster when it wrote the snapshot. */
   public Seal seal() {
     if (sealLayout.describeIfUnsupported().isPresent()) {
       return Seal.NOT_FOUND;

@@ -23,7 +23,6 @@ public final class TestedVersions {
 
   private TestedVersions() {}
 
-  /** Returns the newest tested version of the same product. */
   public static ServerVersion newestFor(ServerVersion version) {
     return ALL.stream()
         .filter(testedVersion -> testedVersion.isOpenBao() == version.isOpenBao())
@@ -31,10 +30,6 @@ public final class TestedVersions {
         .orElseThrow();
   }
 
-  /**
-   * Returns whether {@code version} is newer than all tested versions of its product. Patch numbers
-   * are ignored.
-   */
   public static boolean isNewerThanTested(ServerVersion version) {
     return newestFor(version).isOlderThan(version.withoutPatch());
   }

@@ -69,7 +69,7 @@ final class EndpointTable {
         itemTemplate);
   }
 
-  /** Returns the item that an endpoint uses. Both paths are relative to the mount. */
+  /** Returns the item of the first matching row. Both paths are relative to the mount. */
   static Optional<String> itemOf(String mountKind, String endpoint) {
     for (Row row : ROWS) {
       Matcher match = row.endpointPattern().matcher(endpoint);

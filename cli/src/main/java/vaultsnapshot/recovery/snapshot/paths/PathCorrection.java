@@ -20,7 +20,6 @@ public record PathCorrection(String typedPath, FullPath correctedPath, Kind kind
     SSH_CA
   }
 
-  /** Returns whether the meant path can be typed in this namespace. */
   public boolean isReachableFrom(String namespace) {
     return correctedPath.text().startsWith(FullPath.namespacePrefix(namespace));
   }

@@ -17,15 +17,14 @@ import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.snapshot.names.PathPrefixes;
 
-/** Corrects typed paths for one snapshot, in which an item with exactly the typed name wins. */
+/**
+ * Corrects typed paths for one snapshot, such as {@code kv/data/app} to {@code kv/app}. A path is
+ * left alone if the snapshot has an item at or below it.
+ */
 public final class PathCorrections {
   private PathCorrections() {}
 
-  /**
-   * Returns the corrections of those paths that mean another one.
-   *
-   * @param typed paths that are relative to the namespace
-   */
+  /** Returns a correction for each path that needs one. Paths are relative to the namespace. */
   public static List<PathCorrection> findCorrections(
       OpenSnapshot snapshot, String namespace, Collection<String> typed) throws IOException {
     try {
@@ -41,7 +40,7 @@ public final class PathCorrections {
   /**
    * Corrects a path without a snapshot, so the caller must check that no secret has the typed name.
    *
-   * @param kvKindsByPath each KV engine's kind, by its full path
+   * @param kvKindsByPath {@code KV v1} or {@code KV v2}, by each engine's full path
    */
   public static Optional<PathCorrection> correctKvPath(
       Map<String, String> kvKindsByPath, String namespace, String typed) {

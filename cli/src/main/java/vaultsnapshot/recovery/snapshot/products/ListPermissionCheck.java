@@ -11,10 +11,7 @@ import java.util.List;
  * a/b/}. So in Vault, a rule for {@code a/*} overrules a rule for {@code a/b/*} for this request.
  */
 public final class ListPermissionCheck {
-  /**
-   * The most wildcard rules that a policy can have and still be checked. The check takes quadratic
-   * time, so a policy with more rules is assumed to behave differently in the two products.
-   */
+  /** The check takes quadratic time, so a policy with more wildcard rules is assumed to differ. */
   private static final int MAX_RULES = 1_000;
 
   private ListPermissionCheck() {}

@@ -10,8 +10,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * A storage entry of a secrets engine or auth method, or of {@code sys/}.
  *
  * @param mountPath the mount's path, including its namespace, such as {@code team/transit/}
- * @param storagePrefix the mount's storage prefix
- * @param relativeKey the entry's storage key relative to that prefix, such as {@code
+ * @param relativeKey the storage key below the mount's storage prefix, such as {@code
  *     policy/payments}
  */
 public record MountStorageEntry(
@@ -28,19 +27,11 @@ public record MountStorageEntry(
     return storagePrefix + relativeKey;
   }
 
-  /**
-   * Returns whether the entry's mount has this type, and the entry's storage key, relative to the
-   * mount, begins with the prefix.
-   */
   public boolean hasTypeAndPrefix(String type, String prefix) {
     return relativeKey.startsWith(prefix) && mount.typeWithoutNsPrefix().equals(type);
   }
 
-  /**
-   * Returns the entry's full API path, given the API prefix that corresponds to the first segment
-   * of its name. With {@code keys/}, the entry {@code policy/payments} becomes {@code
-   * transit/keys/payments}.
-   */
+  /** With {@code keys/}, the entry {@code policy/app} has the path {@code transit/keys/app}. */
   public String apiPathUnder(String apiPrefix) {
     return mountPath + apiPrefix + relativeKey.substring(relativeKey.indexOf('/') + 1);
   }

@@ -38,10 +38,7 @@ record ParameterBlocks(String policyText) {
   private static final Pattern NAME_OR_VALUE =
       Pattern.compile("(?<text>" + QUOTED_STRING_REGEX + "|" + WORD_REGEX + ")\\s*(?<sign>[=:])?");
 
-  /**
-   * Returns whether the blocks accept these parameters, whatever their values. A block that can't
-   * be read counts as a restriction.
-   */
+  /** A block that can't be read counts as a restriction. */
   boolean allowsAnyValuesFor(Set<String> sentParameters) {
     if (sentParameters.isEmpty()) {
       return true;
@@ -66,8 +63,8 @@ record ParameterBlocks(String policyText) {
   }
 
   /**
-   * Returns the parameters' names in a block, or empty unless it is one flat object. The server
-   * ignores the case of both the block's and the parameters' names.
+   * Returns the parameters' names in a block: none if there is no block, and no set at all if it
+   * isn't one flat object. The server ignores the case of the block's and the parameters' names.
    */
   private Optional<Set<String>> parameterNamesIn(String blockName) {
     String upToNextBrace = "(?<content>(?:" + QUOTED_STRING_REGEX + "|[^{}\"])*+)";
@@ -91,20 +88,14 @@ record ParameterBlocks(String policyText) {
     return Optional.of(names);
   }
 
-  /**
-   * Returns whether a block has a parameter with a non-empty list of values. An empty list means
-   * all values, in both products.
-   */
+  /** An empty list doesn't count, because it means all values in both Vault and OpenBao. */
   boolean hasValueListIn(String blockName) {
     String emptyList = "\\[\\s*]";
     String upToListWithValues = "(?:" + QUOTED_STRING_REGEX + "|[^}\"\\[]|" + emptyList + ")*+\\[";
     return Pattern.compile(openingRegex(blockName) + upToListWithValues).matcher(policyText).find();
   }
 
-  /**
-   * Returns the rules without the content of the blocks, which names a request's fields and values
-   * rather than settings and capabilities.
-   */
+  /** Empties the parameter blocks, whose words could be taken for settings or capabilities. */
   String textWithoutBlockContents() {
     StringBuilder keptText = new StringBuilder();
     String previousToken = "";

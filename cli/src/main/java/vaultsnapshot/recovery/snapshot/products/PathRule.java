@@ -23,7 +23,7 @@ record PathRule(String path, PolicyText body) {
       Pattern.compile(
           "\"(?!(?i:\\w+_parameters|control_group)\")([^\"\\n]*+)\"\\s*+[=:]?\\s*+\\[?\\s*+\\{(?!\\{)");
 
-  /** The order in which the server ranks the rules with wildcards that match one request. */
+  /** Ranks the wildcard rules that match one request, as the server does. The greatest wins. */
   static final Comparator<PathRule> PRIORITY =
       Comparator.comparingInt(PathRule::firstWildcardIndex)
           .thenComparing(rule -> !rule.isPrefix())

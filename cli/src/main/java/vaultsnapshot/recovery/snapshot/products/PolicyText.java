@@ -16,7 +16,6 @@ import vaultsnapshot.core.text.Json;
  * @param rules the policy in HCL or JSON, with its comments removed
  */
 public record PolicyText(String rules) {
-  /** A regex for a quoted string. */
   static final String QUOTED_STRING_REGEX = "\"(?:\\\\.|[^\"\\\\])*+\"";
 
   private static final Pattern STRING_OR_COMMENT =
@@ -32,10 +31,7 @@ public record PolicyText(String rules) {
   private static final Pattern OPENBAO_ONLY_KEYWORDS =
       keywordPattern("scan", "pagination_limit|expiration|list_scan_response_keys_filter_path");
 
-  /**
-   * Matches the templated paths that every {@code default} policy has, which let a token read its
-   * own entity.
-   */
+  /** Matches the {@code default} policy's templated paths, where a token reads its own entity. */
   private static final Pattern DEFAULT_ENTITY_PATH =
       Pattern.compile("\"identity/entity/(id|name)/\\{\\{identity\\.entity\\.\\1}}\"");
 
@@ -66,24 +62,18 @@ public record PolicyText(String rules) {
     return new PolicyText(Json.text(storedPolicy, "Raw").orElse(""));
   }
 
-  /** Returns whether any rule has the capability {@code deny}. */
   public boolean hasDeny() {
     return DENY_PATTERN.matcher(rules).find();
   }
 
-  /**
-   * Returns whether a rule with this body can refuse a request although it has the request's
-   * capability.
-   *
-   * @param sentParameters the names of the parameters that the request may send
-   */
+  /** Returns whether the rule can refuse a request despite granting its capability. */
   boolean hasConditionsFor(Set<String> sentParameters) {
     return !parameterBlocks().allowsAnyValuesFor(sentParameters)
         || REQUIRED_PARAMETERS_PATTERN.matcher(rules).find()
         || CONDITION_SETTING.matcher(rules).find();
   }
 
-  /** Returns whether any rule has {@code read}, {@code list}, {@code update} or {@code delete}. */
+  /** Supports only {@code read}, {@code list}, {@code update} and {@code delete}. */
   boolean grants(String capability) {
     return Objects.requireNonNull(CAPABILITY_PATTERNS.get(capability)).matcher(rules).find();
   }
@@ -101,21 +91,16 @@ public record PolicyText(String rules) {
             .formatted(name, legacyValuesRegex));
   }
 
-  /**
-   * Returns a pattern that finds a capability in a list, such as {@code "scan"]}, or a setting that
-   * is assigned, such as {@code expiration =}.
-   */
+  /** Matches a listed capability ({@code "scan"]}) or a setting ({@code expiration =}). */
   private static Pattern keywordPattern(String capabilities, String settings) {
     return Pattern.compile(
         "\"(%s)\"\\s*[,\\]]|\\b(%s)\"?\\s*[=:]".formatted(capabilities, settings));
   }
 
-  /** Returns the capabilities and settings in this policy that OpenBao doesn't support. */
   public List<String> keywordsUnknownToOpenBao() {
     return findKeywords(VAULT_ONLY_KEYWORDS);
   }
 
-  /** Returns the capabilities and settings in this policy that Vault doesn't support. */
   public List<String> keywordsUnknownToVault() {
     return findKeywords(OPENBAO_ONLY_KEYWORDS);
   }

@@ -37,10 +37,7 @@ public final class ProductOptions {
   public static final EntryKind TRANSIT = new EntryKind("transit", "policy/", "keys/");
   public static final EntryKind POLICY = new EntryKind("system", "policy/", "policies/acl/");
 
-  /**
-   * The location of the settings of a KV v2 engine or secret. They are stored as protobuf, so the
-   * caller converts them to JSON.
-   */
+  /** The settings of a KV v2 engine or secret. The caller converts them from protobuf to JSON. */
   public static final EntryKind KV = new EntryKind("kv", "", "config");
 
   /** The location of any mount's tuning options, which are stored in the mount table. */
@@ -165,21 +162,13 @@ public final class ProductOptions {
 
   private ProductOptions() {}
 
-  /**
-   * A kind of storage entry that can contain product-specific options, such as the roles of PKI
-   * engines.
-   *
-   * @param mountType the type of the mounts that have such entries
-   * @param keyOrPrefix the entries' storage key or prefix, relative to the mount
-   * @param apiPath the corresponding API path, relative to the mount
-   */
+  /** A kind of storage entry, such as PKI roles. The key and the path are relative to the mount. */
   public record EntryKind(String mountType, String keyOrPrefix, String apiPath) {
     boolean contains(MountStorageEntry entry) {
       // The oidc auth method is jwt under another name, so it has the same options.
       boolean hasType =
           entry.mount().typeWithoutNsPrefix().replaceFirst("^oidc$", "jwt").equals(mountType);
-      // The type kubernetes is both an auth method and a secrets engine. Only the auth method has
-      // options in this table.
+      // Kubernetes is also a secrets engine, but only the auth method has options in this table.
       return hasType
           && (entry.mount().isAuthMethod() || !mountType.equals("kubernetes"))
           && (keyOrPrefix.endsWith("/")
@@ -191,19 +180,14 @@ public final class ProductOptions {
   /**
    * An option that only Vault or only OpenBao has.
    *
-   * @param entryKind the kind of storage entry that contains the option
+   * @param name the option's field, or a description for the user
    * @param widensAccessIfLost true if losing the option grants more access, false if it makes
    *     something stop working
-   * @param isUsed tests whether a stored entry uses the option
    */
   public record Option(
       EntryKind entryKind, String name, boolean widensAccessIfLost, Predicate<JsonObject> isUsed) {}
 
-  /**
-   * Returns the options that a stored entry uses and the target product doesn't have.
-   *
-   * @param isOpenBao true if the target product is OpenBao, false if it is Vault
-   */
+  /** Returns the options that a stored entry uses and the target product doesn't have. */
   public static List<Option> optionsLostIn(
       boolean isOpenBao, EntryKind entryKind, JsonObject storedEntry) {
     return optionsOnlyIn(!isOpenBao).stream()
@@ -211,10 +195,7 @@ public final class ProductOptions {
         .toList();
   }
 
-  /**
-   * Returns the kind of a storage entry, or nothing if such entries have no options that the target
-   * product lacks.
-   */
+  /** Returns nothing if such entries have no options that the target product lacks. */
   public static Optional<EntryKind> entryKindOf(boolean targetIsOpenBao, MountStorageEntry entry) {
     return optionsOnlyIn(!targetIsOpenBao).stream()
         .map(Option::entryKind)
@@ -244,24 +225,13 @@ public final class ProductOptions {
     return new Option(entryKind, name, false, isUsed);
   }
 
-  /**
-   * Returns an option that restricts access while it is false, so that access widens in the product
-   * that lacks it.
-   *
-   * @param field the option's name in storage
-   * @param isAffected tests whether a stored entry is affected by the option at all
-   */
+  /** For an option that restricts access while false. {@code field} is its name in storage. */
   private static Option restrictsWhileFalse(
       EntryKind entryKind, String name, String field, Predicate<JsonObject> isAffected) {
     return widensIfLost(entryKind, name + "=false", isAffected.and(fieldIsSet(field).negate()));
   }
 
-  /**
-   * Returns a predicate that tests whether a field is set in a stored entry.
-   *
-   * @param neutralValues the values that count as unset, because with them the option does what the
-   *     other product always does
-   */
+  /** Neutral values count as unset, because with them both products behave the same. */
   private static Predicate<JsonObject> fieldIsSet(String field, String... neutralValues) {
     return json ->
         FieldRules.isSet(json.get(field))

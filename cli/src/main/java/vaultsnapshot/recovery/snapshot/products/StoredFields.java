@@ -7,13 +7,8 @@ import vaultsnapshot.recovery.snapshot.items.FieldRules;
 
 /** Finds the fields of a stored JSON entry that are set to something other than a zero value. */
 public final class StoredFields {
-
   private StoredFields() {}
 
-  /**
-   * Returns the names of the fields of {@code storedEntry} that are set and aren't in {@code
-   * knownFields}.
-   */
   public static List<String> findUnknownFields(Set<String> knownFields, JsonObject storedEntry) {
     return storedEntry.keySet().stream()
         .filter(name -> !knownFields.contains(name) && FieldRules.isSet(storedEntry.get(name)))

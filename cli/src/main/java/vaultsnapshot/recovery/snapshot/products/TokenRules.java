@@ -6,8 +6,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The rules of all policies of one token. The server applies only the most specific path to a
- * request, so a {@code deny} for {@code sys/*} doesn't always deny, and a {@code read} can.
+ * The ACL of one token, made of all its policies. The server applies only the most specific path to
+ * a request. So a more specific rule can override a {@code deny} for {@code sys/*}, or withhold a
+ * capability that a broader rule grants.
  */
 public final class TokenRules {
   private final List<PathRule> rules;
@@ -33,10 +34,8 @@ public final class TokenRules {
   }
 
   /**
-   * Returns whether a rule of this policy decides a request, and the request then lacks its
-   * capability or must meet conditions.
-   *
-   * @param sentParameters the names of the parameters that the request may send
+   * Returns whether the rule that decides a request is in this policy, and either the request is
+   * denied or the rule sets conditions, such as on the parameters that the request may send.
    */
   public boolean isRestrictedBy(
       PolicyText policy, String capability, String path, Set<String> sentParameters) {

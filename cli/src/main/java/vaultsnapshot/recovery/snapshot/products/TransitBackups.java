@@ -27,11 +27,7 @@ public record TransitBackups(Namespace namespace, Mount engine) {
 
   private static final int VAULT_HMAC_TYPE = 11;
 
-  /**
-   * Passes the backup of each transit key that users created to the receiver.
-   *
-   * @param forOpenBao true if the backups are for OpenBao, false if they are for Vault
-   */
+  /** Passes each user-created key to the receiver, in the format of the target product. */
   public void forEachBackup(boolean forOpenBao, LazyContent.Visitor<JsonObject> receiver)
       throws IOException, InterruptedException {
     String prefix = namespace.storagePrefixOf(engine);
@@ -42,8 +38,7 @@ public record TransitBackups(Namespace namespace, Mount engine) {
         // Skip import/wrapping-key, which the server creates itself whenever it needs one.
         if (!name.contains("/")) {
           LazyContent<byte[]> policy = namespace.content(policyReader);
-          // The entries under policy/ and archive/ have the same order, so one forward-only reader
-          // finds the archive entry of every key.
+          // Both prefixes have the same order, so a forward-only reader finds every archive entry.
           Optional<LazyContent<byte[]>> archive =
               archiveReader.find(prefix + "archive/" + name)
                   ? Optional.of(namespace.content(archiveReader))
@@ -62,10 +57,7 @@ public record TransitBackups(Namespace namespace, Mount engine) {
     }
   }
 
-  /**
-   * Builds the backup of one transit key from its stored records, converting it between Vault and
-   * OpenBao if needed.
-   */
+  /** Builds one key's backup. For the other product, it converts {@code keyPolicy} in place. */
   public static JsonObject buildBackup(
       String name,
       JsonObject keyPolicy,
@@ -85,10 +77,8 @@ public record TransitBackups(Namespace namespace, Mount engine) {
   }
 
   /**
-   * Converts the numeric type of a stored transit key to the other product's numbering, in place.
-   *
-   * @param policy the content of the transit key's {@code policy/NAME} entry
-   * @return false if the other product doesn't have the key type, or if the entry has no type
+   * Converts the type in a key's {@code policy/NAME} entry to the other product's numbering, in
+   * place. Returns false if that product lacks the type, or if the entry has none.
    */
   public static boolean tryConvertKeyType(JsonObject policy, boolean toOpenBao) {
     long type = Json.wholeNumber(policy, "type").orElse(Long.MAX_VALUE);

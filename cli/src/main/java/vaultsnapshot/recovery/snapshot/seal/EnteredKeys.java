@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The unseal, recovery or static seal keys that the user entered. A wrong key share can't be
@@ -20,16 +21,10 @@ public final class EnteredKeys implements AutoCloseable {
   private final List<Integer> thresholds;
   private final List<byte[]> keys = new ArrayList<>();
 
-  /**
-   * Tries to decrypt something, such as a snapshot, with one combination of keys. An implementation
-   * must not keep references to the keys.
-   */
+  /** Tries one combination of keys. An implementation must not keep references to them. */
   @FunctionalInterface
   public interface Opener<T> {
-    /**
-     * Decrypts with these keys and returns the result, or throws {@link WrongKeyException} if they
-     * are wrong.
-     */
+    /** Throws {@link WrongKeyException} if the keys are wrong. */
     T open(List<byte[]> keys) throws IOException;
   }
 
@@ -45,10 +40,7 @@ public final class EnteredKeys implements AutoCloseable {
     this.thresholds = request.thresholds();
   }
 
-  /**
-   * Adds the keys in a line of input, and zeroes the line. Returns the reason if the line had no
-   * new key, and nothing otherwise.
-   */
+  /** Adds the keys in a line, and zeroes the line. Returns a reason only if it had no new key. */
   public Optional<RejectionReason> addKeysIn(byte[] line) {
     RejectionReason rejectionReason =
         KeyLine.looksEncrypted(line) ? RejectionReason.ENCRYPTED : RejectionReason.NO_KEY;
@@ -71,10 +63,7 @@ public final class EnteredKeys implements AutoCloseable {
     return hasNewKey ? Optional.empty() : Optional.of(rejectionReason);
   }
 
-  /**
-   * Returns the length of a key in bytes. A Shamir share has 32 bytes plus an x coordinate. With a
-   * threshold of 1, the key isn't split, and has no coordinate.
-   */
+  /** A share has 32 bytes plus an x coordinate. With a threshold of 1, the key isn't split. */
   private static int keyLengthFor(int threshold) {
     return threshold == 1 ? 32 : 33;
   }
@@ -89,7 +78,6 @@ public final class EnteredKeys implements AutoCloseable {
         .anyMatch(threshold -> keysWithLengthFor(threshold).size() >= threshold);
   }
 
-  /** Returns whether fewer keys were entered than the highest possible threshold. */
   public boolean mayNeedMore() {
     return keys.size() < thresholds.getLast();
   }
@@ -98,12 +86,7 @@ public final class EnteredKeys implements AutoCloseable {
     return keys.stream().filter(key -> key.length == keyLengthFor(threshold)).toList();
   }
 
-  /**
-   * Tries the opener with each combination of the entered keys, and returns its first successful
-   * result.
-   *
-   * @throws WrongKeyException if no combination works
-   */
+  /** Returns the first result, or throws {@link WrongKeyException} if no combination works. */
   public <T> T open(Opener<T> opener) throws IOException {
     WrongKeyException failure = new WrongKeyException("Enter more keys.");
     for (int threshold : thresholds) {
@@ -118,12 +101,7 @@ public final class EnteredKeys implements AutoCloseable {
     throw failure;
   }
 
-  /**
-   * Tries the opener with the keys in {@code chosenKeys} plus each combination of further keys from
-   * {@code remainingKeys}.
-   *
-   * @param missingCount the number of keys to add
-   */
+  /** Adds each combination of the remaining keys to those chosen, and throws the last failure. */
   private static <T> T tryCombinations(
       Opener<T> opener, List<byte[]> chosenKeys, List<byte[]> remainingKeys, int missingCount)
       throws IOException {
@@ -134,7 +112,7 @@ public final class EnteredKeys implements AutoCloseable {
       try {
         return tryCombinations(
             opener,
-            withKeyAdded(chosenKeys, remainingKeys.get(i)),
+            Stream.concat(chosenKeys.stream(), Stream.of(remainingKeys.get(i))).toList(),
             remainingKeys.subList(i + 1, remainingKeys.size()),
             missingCount - 1);
       } catch (WrongKeyException wrongKeys) {
@@ -143,12 +121,6 @@ public final class EnteredKeys implements AutoCloseable {
         }
       }
     }
-  }
-
-  private static List<byte[]> withKeyAdded(List<byte[]> chosenKeys, byte[] key) {
-    List<byte[]> extendedKeys = new ArrayList<>(chosenKeys);
-    extendedKeys.add(key);
-    return extendedKeys;
   }
 
   /** Erases the keys. */

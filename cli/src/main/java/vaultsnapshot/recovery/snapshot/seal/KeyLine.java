@@ -16,10 +16,7 @@ public final class KeyLine {
   private static final int KEY_BYTES = ShamirShares.KEY_BYTES;
   private static final int SHARE_BYTES = KEY_BYTES + 1;
 
-  /**
-   * The decoded length above which a value is assumed to be a PGP-encrypted key. No plain encoding
-   * of one key is this long.
-   */
+  /** No plain encoding of one key is this long, so a longer value counts as PGP-encrypted. */
   private static final int MAX_UNENCRYPTED_BYTES = 120;
 
   private static final byte PGP_SESSION_KEY_TAG = (byte) 0xc1;
@@ -37,8 +34,7 @@ public final class KeyLine {
       erase(compactLine);
     }
     if (keys.isEmpty()) {
-      // Retry after decoding once more, because a Kubernetes Secret contains the key's text in
-      // base64.
+      // Decode once more, because a Kubernetes Secret contains the key's text in base64.
       for (byte[] value : decodeWords(line)) {
         keys.addAll(plainKeysIn(value));
         erase(value);
@@ -69,8 +65,7 @@ public final class KeyLine {
       } else if (isHexOfAtLeastOneKey(word)
           && value.length % SHARE_BYTES == 0
           && !isPgpMessage(value)) {
-        // Split the value, because 'gpg -d' prints no line break after a share, so that several
-        // shares run together.
+        // Several shares can run together, because 'gpg -d' prints no line break after a share.
         for (int start = 0; start < value.length; start += SHARE_BYTES) {
           keys.add(Arrays.copyOfRange(value, start, start + SHARE_BYTES));
         }

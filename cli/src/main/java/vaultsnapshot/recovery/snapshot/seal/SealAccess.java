@@ -8,8 +8,7 @@ import vaultsnapshot.account.AwsProfileChoice;
 /**
  * The user's settings for reaching a seal's external key, such as a KMS or transit key.
  *
- * @param environment the environment variables, which supply the settings that a snapshot doesn't
- *     contain
+ * @param environment the variables that supply the settings that a snapshot doesn't contain
  * @param stackProfile supplies the AWS profile of the stack whose S3 bucket the command reads, or
  *     nothing while that isn't known
  */

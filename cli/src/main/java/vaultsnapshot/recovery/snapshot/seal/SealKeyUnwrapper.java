@@ -10,47 +10,34 @@ import java.util.Optional;
 @FunctionalInterface
 public interface SealKeyUnwrapper {
   /**
-   * Returns the AES key that encrypts one message. The caller zeroes it after use.
+   * Returns one message's AES key, which is empty for transit. The caller zeroes it after use.
    *
-   * @param keyId the ID of the seal key that encrypted {@code wrappedKey}, such as the ARN of a KMS
-   *     key
+   * @param keyId the ID of the seal key that encrypted {@code wrappedKey}, such as a KMS ARN
    * @param wrappedKey the message's encrypted AES key, or an empty array if the seal doesn't create
    *     a key for each message
    */
   byte[] unwrap(String keyId, byte[] wrappedKey) throws IOException;
 
   /**
-   * Returns a message's decrypted content, or nothing if the key is wrong. The transit seal uses no
-   * AES key, so it overrides this method and {@link #encrypt}.
-   *
-   * @param key the AES key that {@link #unwrap} returned for the message
+   * Decrypts a message with the key from {@link #unwrap}, or returns nothing if that is wrong. The
+   * transit seal uses no AES key, so it overrides this method and {@link #encrypt}.
    */
   default Optional<byte[]> decrypt(SealedMessage message, byte[] key) throws IOException {
     return message.decrypt(key);
   }
 
-  /**
-   * Encrypts new content with the same seal key as the existing message {@code template}.
-   *
-   * @param key the AES key that {@link #unwrap} returned for the existing message
-   */
+  /** Encrypts new content like the existing message {@code template}, with its unwrapped key. */
   default SealedMessage encrypt(SealedMessage template, byte[] content, byte[] key)
       throws IOException {
     return template.withContent(content, key);
   }
 
-  /**
-   * Returns whether two messages need different keys, although they don't name different ones. Only
-   * a transit seal has to try its keys to find that out.
-   */
+  /** Tells transit keys apart by trying them, because a transit message doesn't name its key. */
   default boolean needDifferentKeys(SealedMessage message, SealedMessage other) throws IOException {
     return false;
   }
 
-  /**
-   * Returns the error message, with advice, for when {@link #decrypt} fails because the user
-   * supplied the wrong unseal keys or transit key.
-   */
+  /** Returns the message for when {@link #decrypt} fails because the user's keys are wrong. */
   default String wrongKeyAdvice() {
     return "These unseal keys don't decrypt the snapshot. Check for typos, and use the keys"
         + " that were valid when the snapshot was taken. Each rekey changes them.";

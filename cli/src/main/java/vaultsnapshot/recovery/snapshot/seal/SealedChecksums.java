@@ -13,7 +13,6 @@ import vaultsnapshot.core.archive.DamagedArchiveException;
  */
 @SuppressWarnings("ArrayRecordComponent") // They are never compared as records.
 public record SealedChecksums(byte[] plainSums, SealedMessage sealedSums) {
-
   /** Returns whether this AES key decrypts the sealed checksums, and they match SHA256SUMS. */
   public boolean areSealedWith(byte[] key) {
     return matchesPlainSums(sealedSums.decrypt(key));
@@ -39,10 +38,7 @@ public record SealedChecksums(byte[] plainSums, SealedMessage sealedSums) {
     return DamagedArchiveException.unusable("the archive was changed after the cluster wrote it");
   }
 
-  /**
-   * Returns the lines of a checksum file as a set, because their order differs between SHA256SUMS
-   * and its encrypted copy.
-   */
+  /** Returns a set, because the order differs between SHA256SUMS and its encrypted copy. */
   private static Set<String> lines(byte[] text) {
     return new String(text, StandardCharsets.UTF_8).lines().collect(Collectors.toSet());
   }

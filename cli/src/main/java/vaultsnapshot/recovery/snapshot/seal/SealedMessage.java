@@ -18,11 +18,7 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.KeyInfoField;
  */
 @SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
 public record SealedMessage(byte[] bytes) {
-
-  /**
-   * Returns whether the message seems to come from Vault Enterprise, which wraps the protobuf
-   * message in extra text.
-   */
+  /** Vault Enterprise wraps the message in extra text. Any malformed message counts as such. */
   public boolean isFromEnterprise() {
     return !isWellFormed() || (bytes.length > 0 && bytes[0] == 'm');
   }
@@ -36,10 +32,7 @@ public record SealedMessage(byte[] bytes) {
     }
   }
 
-  /**
-   * Returns whether the message carries its own AES key, encrypted by a key service such as AWS
-   * KMS.
-   */
+  /** Returns whether the message carries its own AES key, encrypted by a service such as KMS. */
   public boolean hasWrappedKey() {
     return isWellFormed() && wrappedKey().length > 0;
   }
@@ -99,10 +92,7 @@ public record SealedMessage(byte[] bytes) {
     return content.isPresent();
   }
 
-  /**
-   * Decrypts the message with this AES key. Returns nothing if the key is wrong or the message is
-   * malformed.
-   */
+  /** Returns nothing if the AES key is wrong or the message is malformed. */
   Optional<byte[]> decrypt(byte[] key) {
     if (!isWellFormed()) {
       return Optional.empty();
@@ -115,10 +105,7 @@ public record SealedMessage(byte[] bytes) {
     return AesGcm.decrypt(key, nonceAndCiphertext, 0, new byte[0]);
   }
 
-  /**
-   * Returns a message with new content, encrypted with the given AES key. It keeps this message's
-   * key ID and wrapped key.
-   */
+  /** Encrypts new content with the AES key, and keeps this message's key ID and wrapped key. */
   public SealedMessage withContent(byte[] content, byte[] key) {
     byte[] nonceAndCiphertext = AesGcm.encrypt(key, content, new byte[0]);
     int nonceBytes = ProtobufMessage.parse(bytes).bytes(BlobInfoField.IV).length;

@@ -9,12 +9,7 @@ public final class ShamirShares {
 
   private ShamirShares() {}
 
-  /**
-   * Combines Shamir shares into the seal's key.
-   *
-   * @param shares the decoded unseal keys, each with 32 bytes followed by its x coordinate. If
-   *     there is only one, it is the seal's key itself
-   */
+  /** Each share has 32 bytes and then its x coordinate. A single share is the key itself. */
   public static byte[] combine(List<byte[]> shares) throws WrongKeyException {
     if (shares.size() == 1) {
       return shares.getFirst().clone();

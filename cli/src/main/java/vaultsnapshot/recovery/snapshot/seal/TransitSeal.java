@@ -29,10 +29,8 @@ import vaultsnapshot.vault.VaultVariables;
  * Decrypts and encrypts through the transit engine of the Vault server that auto-unseals a cluster.
  * Messages of a transit seal have no AES key, because the engine encrypts their content directly.
  *
- * @param environmentVariables the environment variables, which name the transit server and the
- *     transit key, because a snapshot contains neither
- * @param announceKey receives the transit key's name and the server's address before each request
- *     to decrypt
+ * @param environmentVariables name the transit server and key, because a snapshot contains neither
+ * @param announceKey receives the key's name and the server's address before each decryption
  */
 record TransitSeal(Map<String, String> environmentVariables, Consumer<String> announceKey)
     implements SealKeyUnwrapper {
@@ -103,11 +101,7 @@ record TransitSeal(Map<String, String> environmentVariables, Consumer<String> an
         : Optional.empty();
   }
 
-  /**
-   * Decrypts a message with the first configured transit key that fits, or returns nothing if none
-   * does. There can be several, because the snapshot and the target cluster can use different
-   * transit keys.
-   */
+  /** Tries each configured key, because the snapshot and the target can use different ones. */
   private Optional<Decrypted> decrypt(Settings settings, SealedMessage message) throws IOException {
     Secret ciphertext = new Secret(new String(message.ciphertext(), StandardCharsets.UTF_8));
     for (String keyName : message.isTransit() ? settings.keyNames() : List.<String>of()) {

@@ -19,10 +19,7 @@ final class SpareKeyCipher {
 
   private SpareKeyCipher() {}
 
-  /**
-   * Encrypts the root key with a key that is derived from the combined recovery key and a new salt,
-   * and returns the result as a {@link SpareKey}.
-   */
+  /** Encrypts the plaintext root key with a key derived from the combined recovery key. */
   static SpareKey encrypt(
       Instant now,
       SealedMessage storedRootKey,

@@ -34,10 +34,7 @@ public final class SpareKeyMaker implements AutoCloseable {
 
   private record RecoveryConfig(@SerializedName("secret_threshold") Optional<Integer> threshold) {}
 
-  /**
-   * Reads the cluster's recovery key from the snapshot. Fails if a spare key wouldn't work for this
-   * cluster.
-   */
+  /** Fails if a spare key wouldn't work for this cluster. Call {@link #requireKms} first. */
   public SpareKeyMaker(OpenSnapshot snapshot) throws IOException {
     this.snapshot = snapshot;
     byte[] config =
@@ -67,7 +64,6 @@ public final class SpareKeyMaker implements AutoCloseable {
             .orElseThrow(SealedChecksums::tamperedError);
   }
 
-  /** Fails unless the cluster unseals with AWS KMS. */
   public static void requireKms(Seal seal) throws ExplainedException {
     if (!seal.allowsSpareKey()) {
       throw new ExplainedException(
@@ -81,11 +77,7 @@ public final class SpareKeyMaker implements AutoCloseable {
     return threshold;
   }
 
-  /**
-   * Returns a new spare key.
-   *
-   * @throws WrongKeyException if the shares aren't the cluster's recovery keys
-   */
+  /** Throws {@link WrongKeyException} if the shares aren't the cluster's recovery keys. */
   public SpareKey make(List<byte[]> shares, Instant now) throws IOException {
     byte[] combinedKey = ShamirShares.combine(shares);
     boolean sharesMatch = MessageDigest.isEqual(combinedKey, recoveryKey);

@@ -30,9 +30,7 @@ public final class SpareKeys {
   private final SealedSnapshot snapshot;
   private final List<SpareKey> candidates;
 
-  /**
-   * Selects the spare keys whose KMS key encrypted both the snapshot's root key and its checksums.
-   */
+  /** Selects the spare keys whose KMS key encrypted both the root key and the checksums. */
   public SpareKeys(SealedSnapshot snapshot, List<SpareKey> spareKeys) throws IOException {
     this.snapshot = snapshot;
     Seal seal = snapshot.seal();
@@ -50,10 +48,7 @@ public final class SpareKeys {
     return candidates.isEmpty();
   }
 
-  /**
-   * Returns the distinct recovery key thresholds of the spare keys. A rekey can change the
-   * threshold.
-   */
+  /** There can be several, because a rekey can change the threshold. */
   public List<Integer> thresholds() {
     return candidates.stream().map(SpareKey::threshold).distinct().sorted().toList();
   }
@@ -127,20 +122,14 @@ public final class SpareKeys {
         .equals(snapshot.sha256OfEntry(SealFingerprint.ROOT_KEY_PATH));
   }
 
-  /**
-   * Returns whether any spare key was created with the recovery keys that were valid when the
-   * snapshot was taken.
-   */
+  /** Returns whether any spare key was created with the snapshot's recovery keys. */
   public boolean hasRecoveryKeysOfSnapshot() {
     String recoveryKeyHash = snapshot.sha256OfEntry(SealFingerprint.RECOVERY_KEY_PATH);
     return candidates.stream()
         .anyMatch(spareKey -> spareKey.recoveryKeyEntrySha256().equals(recoveryKeyHash));
   }
 
-  /**
-   * Returns, for a message, the creation times of the spare keys that have the snapshot's root key.
-   * If none has it, returns those of all spare keys for the snapshot's KMS key.
-   */
+  /** Covers the spare keys that have the snapshot's root key, or all candidates if none has. */
   public String describeCreationTimes() {
     List<SpareKey> matchingKeys = candidates.stream().filter(this::hasRootKeyOfSnapshot).toList();
     return InputProblems.joinFirstTen(

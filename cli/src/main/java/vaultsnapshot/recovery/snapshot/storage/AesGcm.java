@@ -11,25 +11,16 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/**
- * Encrypts and decrypts with AES-GCM in Vault's format: nonce (12 bytes), ciphertext, tag (16
- * bytes).
- */
+/** AES-GCM in Vault's format: nonce (12 bytes), ciphertext, tag (16 bytes). */
 public final class AesGcm {
   public static final int NONCE_BYTES = 12;
   private static final int TAG_BYTES = 16;
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final Set<Integer> VALID_KEY_LENGTHS = Set.of(16, 24, 32);
 
-  /**
-   * Each thread's cipher for decryption. It is reused, because creating a cipher takes longer than
-   * decrypting a storage entry.
-   */
+  /** Ciphers are reused, because creating one takes longer than decrypting a storage entry. */
   private static final ThreadLocal<Cipher> DECRYPTOR = ThreadLocal.withInitial(AesGcm::newCipher);
 
-  /**
-   * Each thread's cipher for random nonces. A cipher refuses the same key and nonce twice in a row.
-   */
   private static final ThreadLocal<Cipher> ENCRYPTOR = ThreadLocal.withInitial(AesGcm::newCipher);
 
   private static final byte[] ZEROS = new byte[16 << 10];
@@ -39,10 +30,7 @@ public final class AesGcm {
 
   private AesGcm() {}
 
-  /**
-   * Decrypts {@code message} from {@code start} to its end. Returns nothing if the key, the message
-   * or the additional data is wrong.
-   */
+  /** Decrypts from {@code start} on. Returns nothing if the key, message or AAD is wrong. */
   public static Optional<byte[]> decrypt(
       byte[] key, byte[] message, int start, byte[] additionalData) {
     int ciphertextStart = start + NONCE_BYTES;
@@ -61,10 +49,7 @@ public final class AesGcm {
     }
   }
 
-  /**
-   * Returns whether the remaining bytes of {@code message} decrypt, and zeroes the decrypted
-   * content.
-   */
+  /** Tests whether an array-backed buffer's remaining bytes decrypt, and zeroes the plaintext. */
   static boolean isAuthentic(byte[] key, ByteBuffer message, byte[] additionalData) {
     int length = message.remaining() - NONCE_BYTES;
     if (length < TAG_BYTES || !VALID_KEY_LENGTHS.contains(key.length)) {
@@ -87,10 +72,7 @@ public final class AesGcm {
     }
   }
 
-  /**
-   * Zeroes the start of an array. The C1 compiler runs Arrays.fill byte by byte, which is much
-   * slower than a copy.
-   */
+  /** Zeroes by copying, because the CLI's JIT compiler, C1, runs Arrays.fill byte by byte. */
   static void erase(byte[] content, int length) {
     for (int offset = 0; offset < length; offset += ZEROS.length) {
       System.arraycopy(ZEROS, 0, content, offset, Math.min(ZEROS.length, length - offset));
@@ -124,7 +106,6 @@ public final class AesGcm {
   private static Cipher init(
       Cipher cipher, int mode, byte[] key, byte[] nonce, byte[] additionalData)
       throws GeneralSecurityException {
-
     cipher.init(mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(TAG_BYTES * 8, nonce));
     cipher.updateAAD(additionalData);
     return cipher;

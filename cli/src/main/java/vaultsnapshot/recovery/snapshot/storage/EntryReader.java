@@ -16,40 +16,30 @@ import vaultsnapshot.core.archive.ArchiveReader;
 import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.recovery.snapshot.storage.Protos.StorageEntryField;
 
-/**
- * Reads the storage entries of a snapshot archive in key order, one at a time, without decrypting
- * them.
- */
+/** A forward-only cursor over a snapshot's storage entries, in key order. It doesn't decrypt. */
 public final class EntryReader implements Closeable {
-
   private final ArchiveContent archive;
   private byte[] entryBytes = {};
 
-  /**
-   * Whether the last call of {@code next} stopped at an entry beyond its prefix. The following call
-   * must then examine that entry before it reads another.
-   */
+  /** Whether the cursor stopped beyond a prefix, at an entry that the next call must examine. */
   private boolean hasPendingEntry;
 
   private ProtobufMessage entry = ProtobufMessage.parse(entryBytes);
   private byte[] key = {};
 
-  /**
-   * The current entry's storage key as a String, decoded lazily because most entries are skipped.
-   */
+  /** The current storage key, decoded lazily because most entries are skipped. */
   private @Nullable String keyText;
 
-  /** Creates a reader. Closing it closes {@code in}. */
+  /** Doesn't verify the archive. Closing the reader closes {@code in}. */
   public EntryReader(InputStream in) throws IOException {
     this(ArchiveReader.openUnverified(in));
   }
 
-  /** Creates a reader. Closing it closes {@code archive}. */
+  /** Closing the reader closes {@code archive}. */
   public EntryReader(ArchiveContent archive) {
     this.archive = archive;
   }
 
-  /** Returns the archive, for reading its metadata and checksums. */
   public ArchiveContent archive() {
     return archive;
   }
@@ -73,10 +63,7 @@ public final class EntryReader implements Closeable {
     return false;
   }
 
-  /**
-   * Sorts storage keys or prefixes in the order of an archive, so that one reader, which only moves
-   * forward, can find all of them.
-   */
+  /** Sorts keys or prefixes as in an archive, so that one forward-only reader finds them all. */
   public static List<String> inStoredOrder(Collection<String> keys) {
     return keys.stream()
         .map(key -> key.getBytes(StandardCharsets.UTF_8))
@@ -111,10 +98,7 @@ public final class EntryReader implements Closeable {
     return nextEntry.isPresent();
   }
 
-  /**
-   * Moves to the entry with this storage key, and returns false if there is none. The reader only
-   * moves forward, so it can't find an entry that it has already passed.
-   */
+  /** Moves to this storage key. Returns false if it doesn't exist or was already passed. */
   public boolean find(String key) throws IOException {
     return next(key) && key().equals(key);
   }
@@ -140,7 +124,7 @@ public final class EntryReader implements Closeable {
     return key;
   }
 
-  /** Returns the value as a range of {@link #entry}, without copying it. */
+  /** Returns the value as a range of {@link #serializedEntry}, without copying it. */
   ByteBuffer valueView() {
     return entry.view(StorageEntryField.VALUE);
   }

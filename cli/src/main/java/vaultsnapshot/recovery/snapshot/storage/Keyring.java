@@ -22,21 +22,13 @@ import vaultsnapshot.core.errors.ExplainedException;
  * rotate} adds an encryption key to it.
  */
 public final class Keyring implements AutoCloseable {
-  /**
-   * The storage key of the entry that holds the keyring. That entry is encrypted with the root key.
-   */
+  /** The storage key of the keyring's own entry, which is encrypted with the root key. */
   public static final String ENTRY_KEY = "core/keyring";
 
-  /**
-   * The size of an encrypted value's header: the term (number) of the encryption key, and one byte
-   * for the format version.
-   */
+  /** An encrypted value begins with its key's term (number) and one byte for the format. */
   private static final int HEADER_BYTES = Integer.BYTES + 1;
 
-  /**
-   * The format version that this class writes. From this version on, the storage key is the AES-GCM
-   * additional authenticated data.
-   */
+  /** The format that is written. From this version on, the storage key is AES-GCM's AAD. */
   private static final byte FORMAT_VERSION = 2;
 
   private final Map<Integer, byte[]> keysByTerm = new HashMap<>();
@@ -75,10 +67,7 @@ public final class Keyring implements AutoCloseable {
     original.keysByTerm.forEach((term, key) -> keysByTerm.put(term, key.clone()));
   }
 
-  /**
-   * Parses a decrypted storage entry that holds a single encryption key, such as {@code
-   * core/master}, and returns that key. Zeroes {@code content}.
-   */
+  /** Parses an entry with a single key, such as {@code core/master}, and zeroes the content. */
   public static byte[] parseKeyAndErase(String entryKey, byte[] content) throws IOException {
     byte[] key = StoredJson.read(entryKey, content, Key.class).decodeValue(entryKey);
     Arrays.fill(content, (byte) 0);
@@ -90,7 +79,6 @@ public final class Keyring implements AutoCloseable {
     return keysByTerm;
   }
 
-  /** Returns whether this keyring has all keys of an earlier one. */
   public boolean hasAllKeysOf(Keyring earlierKeyring) {
     return earlierKeyring.keysByTerm.entrySet().stream()
         .allMatch(key -> MessageDigest.isEqual(key.getValue(), keysByTerm.get(key.getKey())));
@@ -147,20 +135,14 @@ public final class Keyring implements AutoCloseable {
     return AesGcm.isAuthentic(key, value, additionalData);
   }
 
-  /**
-   * Derives a key for the given purpose from the oldest encryption key, so that the result stays
-   * the same after the cluster's keyring is rotated.
-   */
+  /** Derives from the oldest encryption key, so that the result survives a rotation. */
   public byte[] deriveKey(String purpose) {
     return Sha256.hmac(
         keysByTerm.getOrDefault(Collections.min(keysByTerm.keySet()), new byte[0]),
         purpose.getBytes(StandardCharsets.UTF_8));
   }
 
-  /**
-   * Encrypts the content of a storage entry with the keyring's newest key, and returns the value to
-   * store.
-   */
+  /** Encrypts with the newest key, and returns the value to store. */
   public byte[] encrypt(String entryKey, byte[] content) {
     return encrypt(entryKey.getBytes(StandardCharsets.UTF_8), content);
   }

@@ -13,7 +13,7 @@ import vaultsnapshot.core.tasks.Task;
 public final class ParallelScan {
   private ParallelScan() {}
 
-  /** Reads one thread's share of the entries, which arrive in key order. */
+  /** Reads one thread's part of the entries, in key order. It must be thread-safe. */
   @FunctionalInterface
   public interface Worker {
     void read(EntryReader share) throws IOException;
@@ -27,8 +27,8 @@ public final class ParallelScan {
         worker.read(firstReader);
         return;
       }
-      // After a failure, this waits for the other thread. ParallelCalls would interrupt it, which
-      // closes the file's channel for every reader of the snapshot.
+      // After a failure, closing the executor waits for its thread. An interrupt, as from
+      // ParallelCalls, closes the file's channel for every reader of the snapshot.
       try (EntryReader secondReader = new EntryReader(secondHalf.get());
           ExecutorService executor = Executors.newSingleThreadExecutor()) {
         Future<Boolean> secondRead =

@@ -31,10 +31,7 @@ public final class ProtobufMessage {
   /** The offset of the next byte to parse. Only used during construction. */
   private int position;
 
-  /**
-   * One parsed field: a varint value, or the offsets of a length-delimited value, whose bytes are
-   * copied only on demand.
-   */
+  /** A varint, or the offsets of a length-delimited value, which is copied only on demand. */
   private record Field(int tag, long varint, int tagStart, int start, int end) {}
 
   private ProtobufMessage(byte[] bytes, int start, int end) {
@@ -59,7 +56,7 @@ public final class ProtobufMessage {
    * Parses a message without copying it, so the caller must not modify the array afterwards. Only
    * varint and length-delimited fields are supported, because Vault's messages have no others.
    *
-   * @throws BufferUnderflowException if the bytes aren't such a message
+   * @throws BufferUnderflowException if a field runs past the end
    */
   public static ProtobufMessage parse(byte[] bytes) {
     return new ProtobufMessage(bytes, 0, bytes.length);
@@ -90,7 +87,6 @@ public final class ProtobufMessage {
         .toList();
   }
 
-  /** Returns the field numbers that occur in this message and match the predicate. */
   public List<Integer> fieldNumbers(IntPredicate numberFilter) {
     List<Integer> numbers = new ArrayList<>(0);
     for (Field field : fields) {
@@ -146,12 +142,7 @@ public final class ProtobufMessage {
     return MISSING_FIELD;
   }
 
-  /**
-   * Returns a copy of a serialized message in which some length-delimited fields have new values. A
-   * field that the message lacks isn't added.
-   *
-   * @param fields the new values, by field number
-   */
+  /** Replaces length-delimited fields, by number. A field that the message lacks isn't added. */
   public static byte[] replaceFields(byte[] message, Map<Integer, byte[]> fields) {
     ByteArrayOutputStream copy = new ByteArrayOutputStream();
     for (Field field : parse(message).fields) {
@@ -165,7 +156,6 @@ public final class ProtobufMessage {
     return copy.toByteArray();
   }
 
-  /** Returns a message without fields, as the starting point for building one. */
   public static ProtobufMessage empty() {
     return parse(new byte[0]);
   }
@@ -181,7 +171,6 @@ public final class ProtobufMessage {
     return withValues(field, messages.stream().map(ProtobufMessage::toBytes).toList());
   }
 
-  /** Returns a copy in which the boolean field with this number has the given value. */
   public ProtobufMessage withFlag(int number, boolean value) {
     ByteArrayOutputStream copy = serializeFields(field -> field != number);
     writeVarint(copy, number << 3);
@@ -189,16 +178,12 @@ public final class ProtobufMessage {
     return parse(copy.toByteArray());
   }
 
-  /**
-   * Returns a copy in which the field with this number has the value that it has in {@code other}.
-   */
   public ProtobufMessage withFieldOf(ProtobufMessage other, int number) {
     ByteArrayOutputStream copy = serializeFields(field -> field != number);
     copy.writeBytes(other.serializeFields(field -> field == number).toByteArray());
     return parse(copy.toByteArray());
   }
 
-  /** Returns a copy without the fields that have these numbers. */
   public ProtobufMessage withoutFields(Integer... removedNumbers) {
     Set<Integer> numbers = Set.of(removedNumbers);
     return parse(serializeFields(field -> !numbers.contains(field)).toByteArray());

@@ -12,9 +12,7 @@ package vaultsnapshot.recovery.snapshot.storage;
 public final class Protos {
   private Protos() {}
 
-  /**
-   * {@code StorageEntry} in Vault's {@code sdk/plugin/pb/backend.proto}: an entry of a snapshot.
-   */
+  /** {@code StorageEntry} in Vault's {@code sdk/plugin/pb/backend.proto}: a snapshot's entry. */
   public static final class StorageEntryField {
     public static final int KEY = 1;
     public static final int VALUE = 2;
@@ -34,10 +32,7 @@ public final class Protos {
     private BlobInfoField() {}
   }
 
-  /**
-   * {@code KeyInfo} in go-kms-wrapping, next to {@code BlobInfo}: the seal key that encrypted a
-   * message.
-   */
+  /** {@code KeyInfo}, next to {@code BlobInfo}: the seal key that encrypted a message. */
   public static final class KeyInfoField {
     public static final int KEY_ID = 3;
     public static final int WRAPPED_KEY = 5;
@@ -189,9 +184,7 @@ public final class Protos {
     private KvVersionField() {}
   }
 
-  /**
-   * {@code UpgradeInfo} in the KV plugin's {@code types.proto}: the status of an upgrade to KV v2.
-   */
+  /** {@code UpgradeInfo} in the KV plugin's {@code types.proto}: an upgrade to KV v2. */
   public static final class UpgradeInfoField {
     public static final int DONE = 2;
 
@@ -214,10 +207,7 @@ public final class Protos {
     private AnyField() {}
   }
 
-  /**
-   * {@code Timestamp} in {@code google/protobuf/timestamp.proto}, and {@code Duration} in {@code
-   * google/protobuf/duration.proto}.
-   */
+  /** The well-known types {@code google.protobuf.Timestamp} and {@code Duration}. */
   public static final class TimeField {
     public static final int SECONDS = 1;
     public static final int NANOS = 2;

@@ -50,21 +50,12 @@ public final class StoredJson {
                     .formatted(name, Json.MAX_DEPTH)));
   }
 
-  /**
-   * Parses the decrypted content of a storage entry as JSON, and deserializes it into a Java record
-   * of the class {@code recordClass}.
-   */
   public static <T extends Record> T read(String name, byte[] content, Class<T> recordClass)
       throws IOException {
     return read(name, parse(name, content), recordClass);
   }
 
-  /**
-   * Deserializes a JSON object into a Java record of the class {@code recordClass}.
-   *
-   * @param name the entry's storage key or the item's path, for the error message
-   * @throws ExplainedException if a required field is missing, or a field has the wrong type
-   */
+  /** Fails if a required field is missing, or a field has the wrong type. */
   public static <T extends Record> T read(String name, JsonObject json, Class<T> recordClass)
       throws ExplainedException {
     try {
@@ -78,10 +69,7 @@ public final class StoredJson {
     }
   }
 
-  /**
-   * Returns the error for an entry that can't be parsed. The message never includes the entry's
-   * content.
-   */
+  /** The message never includes the entry's content. */
   public static ExplainedException unknownFormatError(String name) {
     return new ExplainedException(
         "The snapshot's storage entry '%s' is stored in a format that this version of the CLI doesn't recognize. Upgrade the CLI, or use another snapshot."

@@ -17,29 +17,24 @@ import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.text.Json;
 
 /**
- * Derives a copy's root key and encryption keys from those of its source cluster. With the source's
- * own keys, a copy could issue batch tokens for the source, and decrypt its later snapshots.
+ * Derives a test copy's root key and encryption keys from those of its source cluster. With the
+ * source's own keys, a copy could issue batch tokens for the source, and decrypt its later
+ * snapshots.
  *
- * <p>The keys aren't random, because nodes with a Shamir seal would then seal themselves at each
- * refresh of the copy, and nothing would prove which cluster it is a copy of. Existing copies
- * depend on the formula, so it must never change.
+ * <p>Random keys would make nodes with a Shamir seal reseal at each refresh of the copy. They also
+ * wouldn't prove which cluster is its source. Existing copies depend on the formula, so it must
+ * never change.
  */
 public final class TestCopyKeys {
   private static final byte[] HKDF_INFO = "vault-snapshot copy".getBytes(UTF_8);
   private static final int KEY_BYTES = 32;
 
-  /**
-   * The term that the server gives its root key, which isn't one of the keyring's numbered keys.
-   */
+  /** The term that the server gives its root key, which isn't in the keyring's numbering. */
   private static final int ROOT_TERM = 1;
 
   private final byte[] salt;
 
-  /**
-   * Prepares the derivation for the cluster that becomes the copy.
-   *
-   * @param targetClusterKey the cluster's combined Shamir key, or its recovery key as stored
-   */
+  /** Takes the copy's own ID, and its combined Shamir key or its recovery key as stored. */
   public TestCopyKeys(String clusterId, byte[] targetClusterKey) {
     salt = Sha256.hmac(clusterId.getBytes(UTF_8), targetClusterKey);
   }

@@ -30,8 +30,8 @@ public final class UnpackedArchive {
   private static final int INDEX_STEP_BYTES = 256 << 10;
 
   /**
-   * The minimum size of a stripe. The halves of a split pass read alternate stripes of {@code
-   * state.bin}, so that they also share the work under a single storage prefix.
+   * The minimum size of a stripe. When a pass is split for two threads, they read alternate stripes
+   * of {@code state.bin}, so that they also share the work under a single storage prefix.
    */
   private static final int STRIPE_BYTES = 1 << 20;
 
@@ -93,15 +93,11 @@ public final class UnpackedArchive {
     return stripeIndex < stripeStarts.size() ? stripeStarts.get(stripeIndex) : sizeBytes;
   }
 
-  /**
-   * Returns the snapshot's Raft index. The snapshot contains every write up to this index, and
-   * possibly later writes.
-   */
+  /** The snapshot contains every write up to this index, and possibly later writes. */
   public long raftIndex() {
     return raftIndex;
   }
 
-  /** Returns the size of the unpacked {@code state.bin}. */
   public long sizeBytes() {
     return sizeBytes;
   }
@@ -115,7 +111,6 @@ public final class UnpackedArchive {
     return new Pass(onPosition, onClose);
   }
 
-  /** One pass over the entries of the unpacked archive. */
   public final class Pass implements ArchiveContent {
     private final LongConsumer onPosition;
     private final Runnable onClose;
@@ -190,18 +185,12 @@ public final class UnpackedArchive {
       }
     }
 
-    /**
-     * Returns descriptions of content that this program doesn't recognize, as in {@link
-     * VerifiedSnapshot#unknownContent}.
-     */
+    /** Describes unrecognized content, as in {@link VerifiedSnapshot#unknownContent}. */
     public List<String> unknownContent() {
       return unknownContent;
     }
 
-    /**
-     * Returns whether the storage keys of all entries ascend strictly, including those that a pass
-     * skips.
-     */
+    /** Returns whether all storage keys ascend strictly, including those that a pass skips. */
     public boolean isAscending() {
       return orderCheck.isAscending();
     }

@@ -20,13 +20,10 @@ final class EnteredKeyUnsealer implements AutoCloseable {
   private final UnsealDialog dialog;
   private final RememberedKeys lastKeys = new RememberedKeys();
 
-  /** The running cluster's keys, which a pause needs again after those of a snapshot. */
+  /** Kept separately, because a pause needs them again after a snapshot's keys were entered. */
   private final RememberedKeys clusterKeys = new RememberedKeys();
 
-  /**
-   * All static seal keys that the user has entered. A key that was wrong at one prompt can be the
-   * right one for a later prompt.
-   */
+  /** All entered static keys, because one that was wrong at one prompt can fit a later one. */
   private final RememberedKeys staticKeys = new RememberedKeys();
 
   /** The IDs of the static seal keys that the user has skipped, which aren't asked for again. */
@@ -72,10 +69,7 @@ final class EnteredKeyUnsealer implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the static seal key with this ID, and prompts for it unless it was already entered. The
-   * caller zeroes the result.
-   */
+  /** Prompts for the key unless it was already entered. The caller zeroes the result. */
   byte[] findOrAskForStaticKey(SealedSnapshot snapshot, String keyId, KeyRequest.Owner owner)
       throws IOException, InterruptedException {
     try {
@@ -113,16 +107,11 @@ final class EnteredKeyUnsealer implements AutoCloseable {
     return openSnapshot;
   }
 
-  /** Remembers the newly entered keys, and returns all static keys entered so far. */
   private List<byte[]> rememberAndGetAll(List<byte[]> enteredKeys) {
     staticKeys.add(enteredKeys);
     return staticKeys.get();
   }
 
-  /**
-   * Returns whether the user has already entered the static seal key that encrypted the snapshot's
-   * root key.
-   */
   private boolean hasStaticKeyOf(SealedSnapshot snapshot) throws IOException {
     try {
       snapshot.requireStaticKey(snapshot.seal().keyId(), staticKeys.get());

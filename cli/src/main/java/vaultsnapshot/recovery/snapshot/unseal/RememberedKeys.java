@@ -4,10 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Keeps copies of the unseal, recovery or static seal keys that the user entered, so that the user
- * enters each key only once.
- */
+/** Keeps copies of the keys that the user entered, so that no key is asked for twice. */
 final class RememberedKeys {
   private List<byte[]> keys = List.of();
 

@@ -8,13 +8,7 @@ import vaultsnapshot.recovery.snapshot.SealedSnapshot;
 /** Finds the spare keys that may decrypt a snapshot, for example in the S3 bucket. */
 @FunctionalInterface
 public interface SpareKeySource {
-  /**
-   * The result of a search for spare keys.
-   *
-   * @param keys the spare keys that were found, which can include spare keys for a different KMS
-   *     key than the snapshot's
-   * @param adviceIfNone the advice to show to the user if no spare key was found
-   */
+  /** The keys can include spare keys for a different KMS key than the snapshot's. */
   record FoundSpareKeys(List<SpareKey> keys, String adviceIfNone) {}
 
   FoundSpareKeys find(SealedSnapshot snapshot) throws IOException, InterruptedException;

@@ -29,11 +29,9 @@ final class SpareKeyUnsealer implements AutoCloseable {
   }
 
   /**
-   * Decrypts a snapshot with a spare key after KMS has failed to decrypt it. Returns nothing if the
-   * cluster's KMS key turns out to work. A spare key skips the tamper check, so a forger could
-   * otherwise avoid that check by making KMS fail for one snapshot.
-   *
-   * @param failureMessage the error message that says why KMS didn't decrypt the snapshot
+   * Decrypts a snapshot with a spare key after KMS has failed to. A spare key skips the tamper
+   * check, which a forger could exploit by making KMS fail for one snapshot. So this returns
+   * nothing if the cluster's KMS key turns out to work.
    */
   Optional<OpenSnapshot> unsealUnlessKmsWorks(
       SealKeyUnwrapper kms, SealedSnapshot snapshot, String failureMessage)
@@ -52,9 +50,6 @@ final class SpareKeyUnsealer implements AutoCloseable {
     return !lastRecoveryKeys.isEmpty();
   }
 
-  /**
-   * Decrypts a snapshot with a spare key even if KMS works, to rehearse the loss of the KMS key.
-   */
   OpenSnapshot unsealForRehearsal(SealedSnapshot snapshot)
       throws IOException, InterruptedException {
     SpareKeyMaker.requireKms(snapshot.seal());
@@ -63,11 +58,7 @@ final class SpareKeyUnsealer implements AutoCloseable {
     return unseal(snapshot, requireSpareKeys(snapshot, noSpareKeyMessage));
   }
 
-  /**
-   * Returns the spare keys for a snapshot's KMS key, and fails if there are none.
-   *
-   * @param failureMessage the start of the error message if no such spare key is found
-   */
+  /** If no spare key is for the snapshot's KMS key, adds advice to the message and throws it. */
   private SpareKeys requireSpareKeys(SealedSnapshot snapshot, String failureMessage)
       throws IOException, InterruptedException {
     SpareKeySource.FoundSpareKeys searchResult = source.find(snapshot);

@@ -11,10 +11,7 @@ public interface UnsealDialog {
   <T> T ask(KeyRequest request, EnteredKeys.Opener<T> opener)
       throws IOException, InterruptedException;
 
-  /**
-   * Prompts for keys until {@code opener} accepts them, and returns the opener's result, or nothing
-   * if the user skips the prompt because they don't have the keys.
-   */
+  /** Like {@link #ask}, but returns nothing if the user lacks the keys and skips the prompt. */
   <T> Optional<T> askOrSkip(KeyRequest request, EnteredKeys.Opener<T> opener)
       throws IOException, InterruptedException;
 

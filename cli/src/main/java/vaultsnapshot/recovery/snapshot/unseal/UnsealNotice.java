@@ -11,10 +11,7 @@ public sealed interface UnsealNotice {
    */
   record UsesExternalKey(String name) implements UnsealNotice {}
 
-  /**
-   * A newer snapshot's keyring doesn't decrypt an older snapshot, so the older snapshot's own seal
-   * keys are needed.
-   */
+  /** A newer keyring doesn't decrypt an older snapshot, which needs its own seal keys. */
   record NeedsOtherKeys(Instant takenAt) implements UnsealNotice {}
 
   /**
@@ -29,10 +26,7 @@ public sealed interface UnsealNotice {
   /** The snapshot is decrypted with a spare key, which skips the tamper check. */
   record UsesSpareKey(SealedSnapshot.Source source) implements UnsealNotice {}
 
-  /**
-   * Another snapshot was decrypted with a spare key, using the recovery keys that the user had
-   * already entered.
-   */
+  /** Another snapshot was decrypted with a spare key and the recovery keys already entered. */
   record UsedSpareKeyAgain(SealedSnapshot.Source source) implements UnsealNotice {}
 
   /**
