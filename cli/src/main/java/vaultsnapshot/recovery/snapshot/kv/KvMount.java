@@ -22,9 +22,11 @@ public record KvMount(String path, String dataStoragePrefix, boolean isVersioned
   public static Optional<KvMount> of(Mount engine, Namespace namespace) {
     String prefix = namespace.storagePrefixOf(engine);
     return switch (engine.typeAndVersion()) {
-      case Mount.KV_V1 -> Optional.of(new KvMount(engine.path(), prefix, false));
+      case Mount.KV_V1 -> Optional.of(new KvMount(engine.path(), prefix, /* isVersioned= */ false));
       case Mount.KV_V2 ->
-          Optional.of(new KvMount(engine.path(), prefix + engine.backendUuid() + "/", true));
+          Optional.of(
+              new KvMount(
+                  engine.path(), prefix + engine.backendUuid() + "/", /* isVersioned= */ true));
       default -> Optional.empty();
     };
   }
@@ -45,10 +47,10 @@ public record KvMount(String path, String dataStoragePrefix, boolean isVersioned
    * reads bytes, because decoding millions of storage keys is slow.
    */
   public static boolean mayBeMetadata(byte[] key) {
+    // Skip logical/UUID/UUID/, and namespaces/UUID/ before it.
+    int slashesLeft = matchesAt(key, 0, NAMESPACES_PREFIX) ? 5 : 3;
     int index = 0;
-    for (int slashesLeft = matchesAt(key, 0, NAMESPACES_PREFIX) ? 5 : 3;
-        slashesLeft > 0 && index < key.length;
-        index++) {
+    for (; slashesLeft > 0 && index < key.length; index++) {
       if (key[index] == '/') {
         slashesLeft--;
       }

@@ -122,6 +122,7 @@ public final class KvPathCipher {
   }
 
   private String encrypt(String parentPath, byte[] part) {
+    // HKDF's first block is the AES key. The second is the key that derives the nonce.
     byte[] aesKey = hkdfExpand(new byte[0], parentPath, 1);
     byte[] nonce =
         Arrays.copyOf(Sha256.hmac(hkdfExpand(aesKey, parentPath, 2), part), AesGcm.NONCE_BYTES);

@@ -21,7 +21,7 @@ public record KvSecret(
     JsonObject settings,
     boolean isDeleted) {
   KvSecret(String path, JsonObject data) {
-    this(path, data, Optional.empty(), new JsonObject(), false);
+    this(path, data, Optional.empty(), new JsonObject(), /* isDeleted= */ false);
   }
 
   /** Returns the secret's key-value pairs, or an empty object if its stored value is null. */

@@ -64,12 +64,11 @@ public record KvSecretReader(Namespace namespace) {
         EntryReader lookupReader = namespace.openSnapshotReader()) {
       // First check that the computed storage key is right for an existing secret, because another
       // server version may encrypt names differently.
-      return sampleReader.next(mount.get().listingStoragePrefix())
-          && cipher
-              .get()
-              .metadataKey(
-                  KvMetadata.read(sampleReader.key(), namespace.decrypt(sampleReader)).name())
-              .equals(sampleReader.key())
+      if (!sampleReader.next(mount.get().listingStoragePrefix())) {
+        return false;
+      }
+      KvMetadata sample = KvMetadata.read(sampleReader.key(), namespace.decrypt(sampleReader));
+      return cipher.get().metadataKey(sample.name()).equals(sampleReader.key())
           && !lookupReader.next(cipher.get().metadataKey(name.replaceFirst("/$", "")));
     }
   }
@@ -103,7 +102,8 @@ public record KvSecretReader(Namespace namespace) {
 
   /**
    * Fails if the engine was in the middle of an upgrade to KV v2. An upgrade converts secrets one
-   * by one and can take minutes, and lookups can't find the unconverted ones.
+   * by one and can take minutes, and lookups can't find the unconverted ones, which are still
+   * outside KV v2's prefix.
    */
   private void requireNotMidUpgrade(KvMount mount) throws IOException {
     if (!mount.isVersioned() || hasFinishedUpgrade(mount)) {
@@ -134,7 +134,7 @@ public record KvSecretReader(Namespace namespace) {
   private ListedSecret toListedSecret(KvMount mount, EntryReader reader) throws IOException {
     if (!mount.isVersioned()) {
       String path = mount.path() + reader.key().substring(mount.dataStoragePrefix().length());
-      return new ListedSecret(path, Optional.empty(), false);
+      return new ListedSecret(path, Optional.empty(), /* isDeleted= */ false);
     }
     KvMetadata metadata = KvMetadata.read(reader.key(), namespace.decrypt(reader));
     return new ListedSecret(

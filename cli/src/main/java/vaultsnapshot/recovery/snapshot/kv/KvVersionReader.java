@@ -155,6 +155,7 @@ public final class KvVersionReader {
       return readByCreationTime(reader, versions, receiver);
     }
     String salt = new String(namespace.decrypt(reader), StandardCharsets.UTF_8);
+    // Sorted, because the reader only moves forward.
     Map<String, Version> versionsByKey = new TreeMap<>();
     versions.forEach(version ->
         versionsByKey.put(

@@ -49,6 +49,7 @@ public final class SnapshotSecretReader {
     List<KvVersion> versions = new ArrayList<>();
     KvMount engine = KvMount.of(mount.entry(), namespace).orElseThrow();
     if (engine.isVersioned()) {
+      // The filter collects the history and chooses no version, so that no data is read.
       new KvVersionReader(namespace, engine)
           .scanByName(
               List.of(name),
@@ -65,7 +66,7 @@ public final class SnapshotSecretReader {
 
   /** Returns the fields of a version, or else of the newest one. */
   public JsonObject read(Optional<Long> version) throws IOException, InterruptedException {
-    // As in a plan, KV v1 has only one value, whatever version is requested.
+    // KV v1 has only one value, whatever version is requested.
     return new KvSecretReader(namespace)
         .read(
             mount.entry().path() + name,

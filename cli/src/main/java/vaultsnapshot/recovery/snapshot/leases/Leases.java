@@ -59,15 +59,13 @@ public final class Leases {
     }
     // Vault keeps a lease that it failed to revoke, but never renews it, so it isn't renewable.
     boolean isIrrevocable = !Json.text(storedLease, "revokeErr").orElse("").isEmpty();
-    return new Lease(
-        loginAuth.isPresent(),
-        namespace,
-        id,
-        loginAuth.flatMap(auth -> loginRole(storedLease, auth)),
-        expiresAt,
+    boolean isRenewable =
         Json.flag(leaseOptions, "renewable").orElse(false)
             && expiresAt.isPresent()
-            && !isIrrevocable);
+            && !isIrrevocable;
+    Optional<String> role = loginAuth.flatMap(auth -> loginRole(storedLease, auth));
+    return new Lease(
+        /* isToken= */ loginAuth.isPresent(), namespace, id, role, expiresAt, isRenewable);
   }
 
   /** Vault can leave {@code login_role} empty, but most methods put the role in the metadata. */

@@ -46,7 +46,7 @@ public final class RevokedTokens {
 
   private static boolean isUnexpiredAt(String key, LazyContent<byte[]> lease, Instant cutoff) {
     try {
-      return !Leases.read("", key, lease.read()).expiresBy(cutoff);
+      return !Leases.read(/* namespace= */ "", key, lease.read()).expiresBy(cutoff);
     } catch (IOException unreadable) {
       // The count is only a hint, so a damaged lease must not stop the command.
       return false;

@@ -35,10 +35,10 @@ public final class TestedVersions {
   }
 
   private static ServerVersion vault(String minorVersion) {
-    return new ServerVersion(false, Optional.of(Version.parse(minorVersion)));
+    return new ServerVersion(/* isOpenBao= */ false, Optional.of(Version.parse(minorVersion)));
   }
 
   private static ServerVersion openBao(String minorVersion) {
-    return new ServerVersion(true, Optional.of(Version.parse(minorVersion)));
+    return new ServerVersion(/* isOpenBao= */ true, Optional.of(Version.parse(minorVersion)));
   }
 }

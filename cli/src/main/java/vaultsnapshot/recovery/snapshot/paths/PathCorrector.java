@@ -25,11 +25,12 @@ record PathCorrector(Map<String, String> mountKinds, String namespace, boolean i
   /** The request with which {@code vault kv} finds a secret's mount. Its errors quote that URL. */
   private static final String MOUNT_LOOKUP_PREFIX = "internal/ui/mounts/";
 
-  // A gateway can add a prefix.
+  // Matches /ui/vault/secrets/MOUNT/PAGE, before which a gateway can add a prefix.
   private static final Pattern ENGINE_PAGE =
       Pattern.compile(".*?/ui/vault/secrets(?:-engines)?/(?<mount>[^/]+)/(?<page>.+)");
 
   // Vault's pages for KV v2 start with kv/. It uses the others for KV v1, and OpenBao for both.
+  // Examples: kv/list/team/ for a prefix, and kv/team%2Fapp/details or show/team/app for a secret.
   private static final List<Pattern> PREFIX_PAGES =
       patterns("(?:kv/)?list(?:/|$)(.*)", "kv/([^/]+)/directory");
   private static final List<Pattern> SECRET_PAGES =
@@ -48,27 +49,34 @@ record PathCorrector(Map<String, String> mountKinds, String namespace, boolean i
       return (url.get().isUiPage() ? pathFromUiUrl(url.get()) : pathFromApiUrl(url.get()))
           .map(intendedPath -> new PathCorrection(typedPath, new FullPath(intendedPath), Kind.URL));
     }
+
     String path = FullPath.namespacePrefix(namespace) + typedPath;
     String mount = mountPathOf(path);
-    String name = path.substring(mount.length());
-    if (isOpenBao && kindOf(mount).equals("ssh") && name.equals("config/ca")) {
+    // OpenBao stores an SSH engine's CA as several items, so only the whole mount covers it.
+    if (isOpenBao && kindOf(mount).equals("ssh") && path.equals(mount + "config/ca")) {
       return Optional.of(new PathCorrection(typedPath, new FullPath(mount), Kind.SSH_CA));
     }
+
     // Access logs have a URL's path without its host.
+    boolean isFromAccessLog = mount.isEmpty() && typedPath.startsWith("v1/");
     String item =
-        mount.isEmpty() && typedPath.startsWith("v1/")
+        isFromAccessLog
             ? VaultUrl.parse("https://host/" + typedPath).flatMap(this::pathFromApiUrl).orElse(path)
             : itemPathOf(path);
     // Only a final /* has an equivalent. A + segment or a partial name can match unrelated paths.
-    String intendedPath = item.replaceFirst("/\\*\\z", "/");
-    boolean isKvApiPath = intendedPath.equals(mount + name.replaceFirst("^(data|metadata)/", ""));
-    return intendedPath.equals(path) || PathCorrections.hasWildcard(intendedPath)
-        ? Optional.empty()
-        : Optional.of(
-            new PathCorrection(
-                typedPath,
-                new FullPath(intendedPath),
-                isKvApiPath ? Kind.KV_API_PATH : Kind.ENDPOINT_OR_GLOB));
+    String corrected = item.replaceFirst("/\\*\\z", "/");
+    if (corrected.equals(path) || PathCorrections.hasWildcard(corrected)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new PathCorrection(typedPath, new FullPath(corrected), classify(path, corrected)));
+  }
+
+  /** Tells {@code kv/data/app}, where only that segment was removed, from other corrections. */
+  private Kind classify(String path, String corrected) {
+    String mount = mountPathOf(path);
+    String kvName = path.substring(mount.length()).replaceFirst("^(data|metadata)/", "");
+    return corrected.equals(mount + kvName) ? Kind.KV_API_PATH : Kind.ENDPOINT_OR_GLOB;
   }
 
   private Optional<String> pathFromApiUrl(VaultUrl url) {
@@ -85,13 +93,13 @@ record PathCorrector(Map<String, String> mountKinds, String namespace, boolean i
                     ? path
                     : prefix + path)
             .toList();
-    // A gateway's prefix can contain /v1/ too.
-    return Stream.concat(
-            candidatePaths.stream()
-                .filter(
-                    path -> !url.encodedPath().startsWith("/v1/") && !mountPathOf(path).isEmpty()),
-            candidatePaths.stream())
+
+    // A gateway's prefix can contain /v1/ too, so behind one, prefer a path that is in a mount.
+    boolean isBehindGateway = !url.encodedPath().startsWith("/v1/");
+    return candidatePaths.stream()
+        .filter(path -> isBehindGateway && !mountPathOf(path).isEmpty())
         .findFirst()
+        .or(() -> candidatePaths.stream().findFirst())
         .map(this::itemPathOf);
   }
 
@@ -120,6 +128,7 @@ record PathCorrector(Map<String, String> mountKinds, String namespace, boolean i
         .map(match -> VaultUrl.decode(match.group(1)));
   }
 
+  /** Returns the item that an API path uses, or the path itself if it is no known endpoint. */
   private String itemPathOf(String path) {
     String mount = mountPathOf(path);
     if (kindOf(mount).equals("system") && path.startsWith(mount + MOUNT_LOOKUP_PREFIX)) {
@@ -133,7 +142,7 @@ record PathCorrector(Map<String, String> mountKinds, String namespace, boolean i
         .orElse(path);
   }
 
-  /** Returns the path of the mount that contains a path, or an empty string. */
+  /** Returns the path of the innermost mount that contains a path, or an empty string. */
   private String mountPathOf(String path) {
     return PathPrefixes.selfAndParents(path).stream()
         .filter(mountKinds::containsKey)
@@ -141,6 +150,7 @@ record PathCorrector(Map<String, String> mountKinds, String namespace, boolean i
         .orElse("");
   }
 
+  /** Returns an empty string for an unknown mount. */
   private String kindOf(String mount) {
     return mountKinds.getOrDefault(mount, "");
   }

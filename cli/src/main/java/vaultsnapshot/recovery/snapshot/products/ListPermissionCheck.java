@@ -2,6 +2,8 @@ package vaultsnapshot.recovery.snapshot.products;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Finds ACL policies that allow a LIST request in Vault but not in OpenBao, or the reverse.
@@ -17,22 +19,17 @@ public final class ListPermissionCheck {
   private ListPermissionCheck() {}
 
   private record Rule(List<String> segments, boolean grantsList, boolean isDeny) {
-    /** Returns whether the rule matches the path of a LIST request only with its trailing slash. */
+    /** For example, a rule for {@code a/*} or {@code a/+} matches {@code a/}, but not {@code a}. */
     boolean matchesOnlyWithSlash() {
-      return segments.size() > 1 && segments.getLast().matches("[*+]?");
+      return segments.size() > 1 && Set.of("", "*", "+").contains(segments.getLast());
     }
 
-    /**
-     * Returns whether the rule matches the path of a LIST request only without its trailing slash.
-     */
+    /** True unless it ends in / or *. So {@code a/+} matches {@code a/b}, but not {@code a/b/}. */
     boolean matchesOnlyWithoutSlash() {
       return !segments.getLast().matches("|.*\\*");
     }
 
-    /**
-     * Returns whether this rule can match a path with these segments. In both the rule and the
-     * path, {@code +} or a template stands for any segment.
-     */
+    /** In both the rule and the path, {@code +} or a template stands for any segment. */
     boolean canMatch(List<String> path) {
       boolean isPrefix = segments.getLast().endsWith("*");
       if (isPrefix ? path.size() < segments.size() : path.size() != segments.size()) {
@@ -57,48 +54,39 @@ public final class ListPermissionCheck {
     }
   }
 
-  /**
-   * Returns whether the policy may allow a LIST request in one product that the other product
-   * denies.
-   *
-   * @param targetIsOpenBao true to look for requests that only OpenBao allows, false for only Vault
-   */
+  /** Returns whether the target product may allow a LIST request that the other one denies. */
   public static boolean mayAllowMoreIn(boolean targetIsOpenBao, PolicyText policy) {
     List<Rule> rules = wildcardRulesOf(policy);
     return rules.size() > MAX_RULES
         || rules.stream().anyMatch(rule -> ruleMayAllowMoreIn(targetIsOpenBao, rule, rules));
   }
 
-  private static boolean ruleMayAllowMoreIn(
-      boolean targetIsOpenBao, Rule rule, List<Rule> allRules) {
-    List<String> path = rule.segments();
-    List<String> pathWithoutSlash = path.subList(0, path.size() - 1);
-    List<String> pathWithSlash = new ArrayList<>(path);
-    pathWithSlash.add("");
+  private static boolean ruleMayAllowMoreIn(boolean targetIsOpenBao, Rule rule, List<Rule> rules) {
+    List<String> withoutSlash = rule.segments().subList(0, rule.segments().size() - 1);
+    List<String> withSlash = new ArrayList<>(rule.segments());
+    withSlash.add("");
+
+    // OpenBao tries the path with its slash first, and Vault the path without it.
+    boolean targetIsVault = !targetIsOpenBao;
     return (rule.matchesOnlyWithSlash()
-            && mayWidenAccess(rule, targetIsOpenBao, pathWithoutSlash, allRules))
+            && mayWidenAccess(rule, targetIsOpenBao, withoutSlash, rules))
         || (rule.matchesOnlyWithoutSlash()
-            && mayWidenAccess(rule, !targetIsOpenBao, pathWithSlash, allRules));
+            && mayWidenAccess(rule, targetIsVault, withSlash, rules));
   }
 
   /**
-   * Returns whether the target product may allow a LIST request that the source product denies,
-   * because only one of them applies this rule to the request.
-   *
-   * @param appliesInTarget true if the target product matches this rule first, false if the source
-   *     product does
-   * @param unmatchedPath the segments of the request's path in the form, with or without the
-   *     trailing slash, that this rule doesn't match
+   * Handles a rule that only one product applies to a LIST request. The other product chooses among
+   * the rules that match {@code otherPath}, the same path with or without its trailing slash.
    */
   private static boolean mayWidenAccess(
-      Rule rule, boolean appliesInTarget, List<String> unmatchedPath, List<Rule> allRules) {
-    // If only the source product applies a deny rule, always report the policy. The rule that then
-    // allows the request in the target is often in another of the token's policies.
-    return (!appliesInTarget && rule.isDeny())
-        || (rule.grantsList() == appliesInTarget
-            && allRules.stream()
-                .anyMatch(other ->
-                    other.grantsList() != appliesInTarget && other.canMatch(unmatchedPath)));
+      Rule rule, boolean targetAppliesRule, List<String> otherPath, List<Rule> rules) {
+    Stream<Rule> alternatives = rules.stream().filter(other -> other.canMatch(otherPath));
+    if (targetAppliesRule) {
+      return rule.grantsList() && alternatives.anyMatch(other -> !other.grantsList());
+    }
+    // Always report a deny rule that only the source applies. The rule that then allows the request
+    // in the target is often in another of the token's policies.
+    return rule.isDeny() || (!rule.grantsList() && alternatives.anyMatch(Rule::grantsList));
   }
 
   private static List<Rule> wildcardRulesOf(PolicyText policy) {

@@ -119,6 +119,7 @@ public record PolicyText(String rules) {
     return opening.matcher(parameterBlocks().textWithoutBlockContents()).find();
   }
 
+  /** Finds identity templates, other than those that every {@code default} policy has. */
   boolean hasTemplate() {
     return IDENTITY_TEMPLATE.matcher(DEFAULT_ENTITY_PATH.matcher(rules).replaceAll("")).find();
   }

@@ -44,6 +44,7 @@ public final class ProductOptions {
   public static final EntryKind MOUNT = new EntryKind("", "", "tune");
 
   private static final long ACME_MAX_TTL_NANOS = Duration.ofDays(90).toNanos();
+  private static final int ALWAYS_ENFORCE_ERR = 3;
 
   public static final List<Option> VAULT_ONLY =
       List.of(
@@ -75,12 +76,15 @@ public final class ProductOptions {
           widensIfLost(
               ISSUER,
               "leaf_not_after_behavior=always_enforce_err",
-              json -> numberOrZero(json, "not_after_behavior") == 3),
+              json -> numberOrZero(json, "not_after_behavior") == ALWAYS_ENFORCE_ERR),
           widensIfLost(
               POLICY,
               "denied_parameters checks on the individual values in a list",
               policyMatches(PolicyText::hasDeniedValueList)),
-          widensIfLost(POLICY, "Vault's wildcard matching for LIST requests", mayListMoreIn(true)),
+          widensIfLost(
+              POLICY,
+              "Vault's wildcard matching for LIST requests",
+              mayListMoreIn(/* targetIsOpenBao= */ true)),
           breaksIfLost(
               POLICY,
               "allowed_parameters checks on the individual values in a list",
@@ -157,7 +161,9 @@ public final class ProductOptions {
               "OpenBao's stricter allowed_parameters check for list values",
               policyMatches(PolicyText::hasAllowedValueList)),
           widensIfLost(
-              POLICY, "OpenBao's wildcard matching for LIST requests", mayListMoreIn(false)),
+              POLICY,
+              "OpenBao's wildcard matching for LIST requests",
+              mayListMoreIn(/* targetIsOpenBao= */ false)),
           widensIfLost(TRANSIT, "soft-delete", fieldIsSet("soft_deleted")));
 
   private ProductOptions() {}
@@ -189,22 +195,22 @@ public final class ProductOptions {
 
   /** Returns the options that a stored entry uses and the target product doesn't have. */
   public static List<Option> optionsLostIn(
-      boolean isOpenBao, EntryKind entryKind, JsonObject storedEntry) {
-    return optionsOnlyIn(!isOpenBao).stream()
+      boolean targetIsOpenBao, EntryKind entryKind, JsonObject storedEntry) {
+    return optionsLackedBy(targetIsOpenBao).stream()
         .filter(option -> option.entryKind().equals(entryKind) && option.isUsed().test(storedEntry))
         .toList();
   }
 
   /** Returns nothing if such entries have no options that the target product lacks. */
   public static Optional<EntryKind> entryKindOf(boolean targetIsOpenBao, MountStorageEntry entry) {
-    return optionsOnlyIn(!targetIsOpenBao).stream()
+    return optionsLackedBy(targetIsOpenBao).stream()
         .map(Option::entryKind)
         .filter(entryKind -> entryKind.contains(entry))
         .findFirst();
   }
 
-  private static List<Option> optionsOnlyIn(boolean isOpenBao) {
-    return isOpenBao ? OPENBAO_ONLY : VAULT_ONLY;
+  private static List<Option> optionsLackedBy(boolean targetIsOpenBao) {
+    return targetIsOpenBao ? VAULT_ONLY : OPENBAO_ONLY;
   }
 
   private static Option widensIfLost(EntryKind entryKind, String name) {
@@ -213,7 +219,7 @@ public final class ProductOptions {
 
   private static Option widensIfLost(
       EntryKind entryKind, String name, Predicate<JsonObject> isUsed) {
-    return new Option(entryKind, name, true, isUsed);
+    return new Option(entryKind, name, /* widensAccessIfLost= */ true, isUsed);
   }
 
   private static Option breaksIfLost(EntryKind entryKind, String name) {
@@ -222,7 +228,7 @@ public final class ProductOptions {
 
   private static Option breaksIfLost(
       EntryKind entryKind, String name, Predicate<JsonObject> isUsed) {
-    return new Option(entryKind, name, false, isUsed);
+    return new Option(entryKind, name, /* widensAccessIfLost= */ false, isUsed);
   }
 
   /** For an option that restricts access while false. {@code field} is its name in storage. */
@@ -246,8 +252,8 @@ public final class ProductOptions {
     return json -> predicate.test(PolicyText.of(json));
   }
 
-  private static Predicate<JsonObject> mayListMoreIn(boolean isOpenBao) {
-    return policyMatches(text -> ListPermissionCheck.mayAllowMoreIn(isOpenBao, text));
+  private static Predicate<JsonObject> mayListMoreIn(boolean targetIsOpenBao) {
+    return policyMatches(text -> ListPermissionCheck.mayAllowMoreIn(targetIsOpenBao, text));
   }
 
   private static boolean hasPkiTemplate(JsonObject role) {

@@ -124,6 +124,7 @@ public final class KeyLine {
   /** Decodes a word as hexadecimal or base64. Returns an empty array if it is neither. */
   private static byte[] decode(byte[] word) {
     if (!isHexOfAtLeastOneKey(word)) {
+      // No base64 text has such a length, and the decoder would throw.
       return word.length % 4 == 1 ? new byte[0] : Base64.getDecoder().decode(word);
     }
     byte[] value = new byte[word.length / 2];

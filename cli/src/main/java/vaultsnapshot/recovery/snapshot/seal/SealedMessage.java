@@ -108,6 +108,7 @@ public record SealedMessage(byte[] bytes) {
   /** Encrypts new content with the AES key, and keeps this message's key ID and wrapped key. */
   public SealedMessage withContent(byte[] content, byte[] key) {
     byte[] nonceAndCiphertext = AesGcm.encrypt(key, content, new byte[0]);
+    // This is 0 with a Shamir seal, whose nonce stays in the ciphertext.
     int nonceBytes = ProtobufMessage.parse(bytes).bytes(BlobInfoField.IV).length;
     return new SealedMessage(
         ProtobufMessage.replaceFields(

@@ -104,11 +104,16 @@ record TransitSeal(Map<String, String> environmentVariables, Consumer<String> an
   /** Tries each configured key, because the snapshot and the target can use different ones. */
   private Optional<Decrypted> decrypt(Settings settings, SealedMessage message) throws IOException {
     Secret ciphertext = new Secret(new String(message.ciphertext(), StandardCharsets.UTF_8));
-    for (String keyName : message.isTransit() ? settings.keyNames() : List.<String>of()) {
+    if (!message.isTransit()) {
+      return Optional.empty();
+    }
+    for (String keyName : settings.keyNames()) {
       announceKey.accept(
           "transit key %s at %s".formatted(keyName, settings.server().addresses().getFirst()));
       VaultResponse response = send(settings, "decrypt/" + keyName, "ciphertext", ciphertext);
-      if (response.status() != 400 || !WRONG_KEY_ERROR_PATTERN.matcher(response.body()).find()) {
+      boolean isWrongKey =
+          response.status() == 400 && WRONG_KEY_ERROR_PATTERN.matcher(response.body()).find();
+      if (!isWrongKey) {
         return Optional.of(new Decrypted(keyName, requireDataField(response, "plaintext")));
       }
     }
@@ -158,6 +163,7 @@ record TransitSeal(Map<String, String> environmentVariables, Consumer<String> an
    * falls back to {@code VAULT_ADDR} or {@code VAULT_TOKEN}, which belong to a different server.
    */
   private Settings parseSettings() throws UnavailableKeyException {
+    // Rename the variables to VAULT_*, so that the usual parser reads them.
     Map<String, String> transitVariables = new HashMap<>(environmentVariables);
     transitVariables.keySet().removeIf(name -> name.startsWith("VAULT_"));
     environmentVariables.forEach((name, value) -> {
@@ -173,7 +179,7 @@ record TransitSeal(Map<String, String> environmentVariables, Consumer<String> an
     String keyNames =
         environment.textOrReportMissing("VAULT_KEY_NAME", "the seal's key_name").replace(" ", "");
     String mount = environment.text("VAULT_MOUNT_PATH").orElse("transit").replaceAll("^/|/$", "");
-    if (!keyNames.matches("|%s(,%s)*".formatted(NAME_REGEX, NAME_REGEX))) {
+    if (!keyNames.isEmpty() && !keyNames.matches("%s(,%s)*".formatted(NAME_REGEX, NAME_REGEX))) {
       environment
           .problems()
           .add("VAULT_KEY_NAME", "is invalid. Set it to one key name, or two separated by a comma");

@@ -64,7 +64,8 @@ public final class SpareKeys {
       try {
         if (triedCiphertexts.add(spareKey.kmsKeyArn() + " " + spareKey.kmsCiphertext())) {
           byte[] ciphertext = Base64.getDecoder().decode(spareKey.kmsCiphertext());
-          Arrays.fill(kms.unwrap(spareKey.kmsKeyArn(), ciphertext), (byte) 0);
+          byte[] dataKey = kms.unwrap(spareKey.kmsKeyArn(), ciphertext);
+          Arrays.fill(dataKey, (byte) 0);
           return true;
         }
       } catch (UnavailableKeyException | DamagedArchiveException rejectedByKms) {
@@ -93,6 +94,7 @@ public final class SpareKeys {
             return snapshot.unsealWithRootKey(rootKey.get());
           }
         } catch (DamagedArchiveException unsealFailure) {
+          // A spare key with another root key is expected to fail, so try the next one.
           if (hasRootKeyOfSnapshot(spareKey)) {
             throw unsealFailure;
           }

@@ -81,9 +81,9 @@ public final class ProtobufMessage {
   /** Returns the values of a repeated string field. */
   public List<String> texts(int field) {
     return fields.stream()
-        .filter(text -> text.tag() == (field << 3 | 2))
-        .map(text ->
-            new String(bytes, text.start(), text.end() - text.start(), StandardCharsets.UTF_8))
+        .filter(value -> value.tag() == bytesTag(field))
+        .map(value ->
+            new String(bytes, value.start(), value.end() - value.start(), StandardCharsets.UTF_8))
         .toList();
   }
 
@@ -102,35 +102,40 @@ public final class ProtobufMessage {
   }
 
   public byte[] bytes(int field) {
-    Field text = lastFieldWithTag(field << 3 | 2);
-    return Arrays.copyOfRange(bytes, text.start(), text.end());
+    Field value = lastFieldWithTag(bytesTag(field));
+    return Arrays.copyOfRange(bytes, value.start(), value.end());
   }
 
   /** Returns a field's bytes as a range of the message's array, without copying them. */
   ByteBuffer view(int field) {
-    Field text = lastFieldWithTag(field << 3 | 2);
-    return ByteBuffer.wrap(bytes, text.start(), text.end() - text.start());
+    Field value = lastFieldWithTag(bytesTag(field));
+    return ByteBuffer.wrap(bytes, value.start(), value.end() - value.start());
   }
 
   public String text(int field) {
-    Field text = lastFieldWithTag(field << 3 | 2);
-    return new String(bytes, text.start(), text.end() - text.start(), StandardCharsets.UTF_8);
+    Field value = lastFieldWithTag(bytesTag(field));
+    return new String(bytes, value.start(), value.end() - value.start(), StandardCharsets.UTF_8);
   }
 
   public ProtobufMessage message(int field) {
-    Field text = lastFieldWithTag(field << 3 | 2);
-    return new ProtobufMessage(bytes, text.start(), text.end());
+    Field value = lastFieldWithTag(bytesTag(field));
+    return new ProtobufMessage(bytes, value.start(), value.end());
   }
 
   /** Returns the values of a repeated message field, or the entries of a map field. */
   public List<ProtobufMessage> messages(int field) {
     List<ProtobufMessage> messages = new ArrayList<>();
-    for (Field text : fields) {
-      if (text.tag() == (field << 3 | 2)) {
-        messages.add(new ProtobufMessage(bytes, text.start(), text.end()));
+    for (Field value : fields) {
+      if (value.tag() == bytesTag(field)) {
+        messages.add(new ProtobufMessage(bytes, value.start(), value.end()));
       }
     }
     return messages;
+  }
+
+  /** A tag is the field number, followed by three bits for the wire type. 2 is length-delimited. */
+  private static int bytesTag(int field) {
+    return field << 3 | 2;
   }
 
   private Field lastFieldWithTag(int tag) {
@@ -210,7 +215,7 @@ public final class ProtobufMessage {
   }
 
   public static void writeBytesField(ByteArrayOutputStream out, int field, byte[] value) {
-    writeVarint(out, field << 3 | 2);
+    writeVarint(out, bytesTag(field));
     writeVarint(out, value.length);
     out.writeBytes(value);
   }

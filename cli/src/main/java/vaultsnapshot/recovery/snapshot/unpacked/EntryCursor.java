@@ -102,6 +102,7 @@ final class EntryCursor {
     return (int) (position - bufferStart);
   }
 
+  /** Reads at the current position, without advancing it. */
   private void readFully(byte[] target, int byteCount) throws IOException {
     if (stateFile.openAt(position).readNBytes(target, 0, byteCount) < byteCount) {
       throw new IOException(

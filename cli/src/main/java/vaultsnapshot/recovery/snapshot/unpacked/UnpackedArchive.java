@@ -130,7 +130,7 @@ public final class UnpackedArchive {
     @Override
     public Optional<byte[]> readEntry() throws IOException {
       while (cursor.hasEntry() && !isInStripe()) {
-        enterStripe(stripeIndex + 2);
+        enterStripe(stripeIndex + 2); // Skip the other pass's stripe.
       }
       if (!cursor.hasEntry()) {
         return Optional.empty();

@@ -40,7 +40,7 @@ final class SpareKeyUnsealer implements AutoCloseable {
     if (spareKeys.kmsWorks(kms)) {
       return Optional.empty();
     }
-    if (lastRecoveryKeys.isEmpty()) {
+    if (!wasUsed()) {
       dialog.show(new UnsealNotice.KmsFailed(failureMessage));
     }
     return Optional.of(unseal(snapshot, spareKeys));
