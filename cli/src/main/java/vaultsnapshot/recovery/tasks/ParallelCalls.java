@@ -29,11 +29,7 @@ public final class ParallelCalls {
     this.maxPending = threadCount + 2 * DEFAULT_THREADS;
   }
 
-  /**
-   * Runs the calls that {@code callProducer} adds, and waits for all of them.
-   *
-   * @throws IOException if a call failed. The remaining calls are then interrupted
-   */
+  /** Runs the producer and awaits its calls. If one fails, interrupts the others and throws. */
   public static void run(Receiver<ParallelCalls> callProducer)
       throws IOException, InterruptedException {
     run(DEFAULT_THREADS, callProducer);

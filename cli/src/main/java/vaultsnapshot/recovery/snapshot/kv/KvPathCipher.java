@@ -16,9 +16,8 @@ import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
- * Computes the storage key of a KV v2 secret's metadata from the secret's path, so that one secret
- * can be found without decrypting all the others. This works because the engine encrypts each path
- * segment deterministically.
+ * Computes the storage key of a KV v2 secret's metadata from its path, so that one secret can be
+ * found without decrypting the others. The engine encrypts each path segment deterministically.
  */
 public final class KvPathCipher {
   private static final String DIGITS =

@@ -306,10 +306,7 @@ public record KvSecretReader(Namespace namespace) {
         .formatted(path);
   }
 
-  /**
-   * Confirms that secrets which a lookup didn't find are really missing from the snapshot. Fails if
-   * the engine was being upgraded to KV v2, or if a path looks like a mistake for one that exists.
-   */
+  /** Fails if a lookup missed secrets because of an upgrade to KV v2, or a mistyped path. */
   public void requireTrulyAbsent(Mount engine, Collection<String> paths) throws IOException {
     requireNotMidUpgrade(requireKvMount(engine.path()));
     requireNoneMistyped(paths);

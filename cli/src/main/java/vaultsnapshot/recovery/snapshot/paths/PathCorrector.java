@@ -17,7 +17,6 @@ import vaultsnapshot.recovery.snapshot.paths.PathCorrection.Kind;
  * a pure function, which doesn't know what items exist. {@link PathCorrections} adds that.
  *
  * @param mountKinds each mount's kind, such as {@code KV v2} or {@code auth/ldap}, by its full path
- * @param namespace the namespace in which the user types paths
  */
 record PathCorrector(Map<String, String> mountKinds, String namespace, boolean isOpenBao) {
   private static final Pattern API_ROOT = Pattern.compile("/v1(?=/.)");

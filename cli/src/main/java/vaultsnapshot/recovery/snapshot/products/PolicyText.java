@@ -124,10 +124,7 @@ public record PolicyText(String rules) {
     return IDENTITY_TEMPLATE.matcher(DEFAULT_ENTITY_PATH.matcher(rules).replaceAll("")).find();
   }
 
-  /**
-   * Returns whether {@code denied_parameters} names specific values. If a client sends a list,
-   * Vault checks each element against those values, while OpenBao compares only the whole list.
-   */
+  /** Vault checks each element of a sent list against these values, OpenBao the whole list. */
   boolean hasDeniedValueList() {
     return parameterBlocks().hasValueListIn(ParameterBlocks.DENIED_PARAMETERS);
   }

@@ -49,7 +49,6 @@ public final class KeyLine {
     return !keys.isEmpty();
   }
 
-  /** Returns whether the line has a value that is long enough to be a PGP-encrypted key. */
   static boolean looksEncrypted(byte[] line) {
     List<byte[]> values = decodeWords(line);
     values.forEach(KeyLine::erase);

@@ -18,7 +18,6 @@ public record SealedChecksums(byte[] plainSums, SealedMessage sealedSums) {
     return matchesPlainSums(sealedSums.decrypt(key));
   }
 
-  /** Returns whether one of these keys decrypts the sealed checksums, and they match SHA256SUMS. */
   public boolean areSealedWithOneOf(SealKeys keys) throws IOException {
     return matchesPlainSums(keys.decryptIgnoringDeclaredSeal(sealedSums));
   }

@@ -76,11 +76,8 @@ public final class SpareKeys {
   }
 
   /**
-   * Unseals the snapshot with the first spare key that fits. The caller closes the result.
-   *
-   * @param shares the recovery keys
-   * @throws WrongKeyException if the recovery keys decrypt no spare key that has the snapshot's
-   *     root key
+   * Unseals the snapshot with the first spare key that the recovery keys decrypt and that fits.
+   * Throws {@link WrongKeyException} if there is none. The caller closes the result.
    */
   public OpenSnapshot unseal(List<byte[]> shares) throws IOException {
     byte[] recoveryKey = ShamirShares.combine(shares);

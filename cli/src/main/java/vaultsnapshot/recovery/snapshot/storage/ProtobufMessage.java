@@ -63,11 +63,8 @@ public final class ProtobufMessage {
   }
 
   /**
-   * Parses a stored message, and converts it to a value with the function {@code converter}.
-   *
-   * @param name the entry's storage key or the item's path, for the error message
-   * @throws ExplainedException if the message, or a nested message that {@code converter} reads, is
-   *     malformed
+   * Parses and converts a stored message. If it or a nested message is malformed, the error quotes
+   * {@code name}, which is the entry's storage key or the item's path.
    */
   public static <T> T read(String name, byte[] bytes, Function<ProtobufMessage, T> converter)
       throws ExplainedException {

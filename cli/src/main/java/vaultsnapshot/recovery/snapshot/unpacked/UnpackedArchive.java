@@ -14,7 +14,6 @@ import java.util.function.LongConsumer;
 import vaultsnapshot.core.archive.ArchiveContent;
 import vaultsnapshot.core.archive.ArchiveReader;
 import vaultsnapshot.core.archive.ArchiveVerifier;
-import vaultsnapshot.core.archive.DamagedArchiveException;
 import vaultsnapshot.core.archive.EntryHead;
 import vaultsnapshot.core.archive.EntryLimit;
 import vaultsnapshot.core.archive.VerifiedSnapshot;
@@ -59,7 +58,6 @@ public final class UnpackedArchive {
    *
    * @param stateFile an empty file that receives {@code state.bin}. The caller closes it after the
    *     last pass
-   * @throws DamagedArchiveException if the archive is damaged
    */
   public UnpackedArchive(InputStream archive, StagedFile stateFile) throws IOException {
     this.stateFile = stateFile;
@@ -102,11 +100,7 @@ public final class UnpackedArchive {
     return sizeBytes;
   }
 
-  /**
-   * Begins a pass over the storage entries. Several passes can run at the same time.
-   *
-   * @param onPosition receives the pass's current offset in {@code state.bin}
-   */
+  /** Several passes can run at once. {@code onPosition} gets offsets in {@code state.bin}. */
   public Pass startPass(LongConsumer onPosition, Runnable onClose) {
     return new Pass(onPosition, onClose);
   }
