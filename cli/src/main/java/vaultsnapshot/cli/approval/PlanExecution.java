@@ -16,7 +16,6 @@ import vaultsnapshot.cli.plan.PlanReport;
 import vaultsnapshot.cli.plan.saved.SavedPlan;
 import vaultsnapshot.cli.plan.text.ResultRenderer;
 import vaultsnapshot.cli.revert.RevertRecorder;
-import vaultsnapshot.cli.selection.TemporarySnapshot;
 import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.Line;
 import vaultsnapshot.core.errors.InvalidInputException;
@@ -320,7 +319,7 @@ public record PlanExecution(
         PollingClock.REAL_TIME,
         run.sourceSnapshotFile()
             .map(file ->
-                file.startEntryProgress("Writing", Optional.of(run.plan().changes().size())))
+                file.progress().countEntries("Writing", Optional.of(run.plan().changes().size())))
             .orElse(_ -> {}));
   }
 
@@ -331,7 +330,7 @@ public record PlanExecution(
     try {
       return runner.run(pause);
     } finally {
-      run.sourceSnapshotFile().ifPresent(TemporarySnapshot::endEntryProgress);
+      run.sourceSnapshotFile().ifPresent(file -> file.progress().clear());
     }
   }
 

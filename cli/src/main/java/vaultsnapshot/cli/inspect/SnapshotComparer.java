@@ -8,10 +8,11 @@ import vaultsnapshot.cli.cluster.LiveSnapshots;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.inspect.DiffPrinter.Interval;
 import vaultsnapshot.cli.options.ClusterLogin;
-import vaultsnapshot.cli.selection.CatalogConnection;
 import vaultsnapshot.cli.selection.DamageWarning;
 import vaultsnapshot.cli.selection.SelectedSnapshot;
+import vaultsnapshot.cli.selection.SnapshotArgumentErrors;
 import vaultsnapshot.cli.selection.SnapshotGap;
+import vaultsnapshot.cli.selection.SnapshotPair;
 import vaultsnapshot.cli.selection.SnapshotSelector;
 import vaultsnapshot.cli.selection.SnapshotWithFile;
 import vaultsnapshot.cli.selection.TemporarySnapshot;
@@ -50,7 +51,7 @@ record SnapshotComparer(
         SelectedSnapshot to = SnapshotSelector.select(context, toArgument)) {
       context.inform("From: " + from.location());
       context.inform("To:   " + to.location());
-      try (TemporarySnapshot.Pair files = TemporarySnapshot.unpackBoth(context, from, to)) {
+      try (SnapshotPair files = SnapshotPair.unpack(context, from, to)) {
         // The Raft index check of --history files is put off, because it is redundant or slow.
         TemporarySnapshot fromFile = files.first().postponeChecksIfFromHistory();
         TemporarySnapshot toFile = files.second().postponeChecksIfFromHistory();
@@ -82,7 +83,7 @@ record SnapshotComparer(
 
   /** Compares the snapshot that an argument selects with a fresh one of the running cluster. */
   Interval compareWithCluster(String fromArgument) throws IOException, InterruptedException {
-    CatalogConnection.requireNotVaultPath(context, fromArgument);
+    SnapshotArgumentErrors.requireNotVaultPath(context, fromArgument);
     try (VaultClient vault = ClusterLogin.connectWithRetries(context);
         SelectedSnapshot from = SnapshotSelector.select(context, fromArgument);
         StagedFile clusterFile = StagedFile.createIn(context.temporaryDirectory())) {

@@ -17,12 +17,12 @@ record RecoverProgress(CommandContext context, TemporarySnapshot file, boolean s
     implements PlannedRecover.Listener {
   @Override
   public IntConsumer onComparing() {
-    return showsCount ? file.startEntryProgress("Comparing", Optional.empty()) : _ -> {};
+    return showsCount ? file.progress().countEntries("Comparing", Optional.empty()) : _ -> {};
   }
 
   @Override
   public void onCompared() {
-    file.endEntryProgress();
+    file.progress().clear();
   }
 
   @Override

@@ -137,9 +137,9 @@ public record RaftCommand(CommandContext context) {
       return node
           + " already belongs to a cluster, so nothing was changed. Set VAULT_ADDR to the new node that you want to add.";
     }
-    return !statusBeforeJoin.type().equals("shamir")
-        ? node + " will auto-unseal and complete the join."
-        : "To complete the join, unseal " + node + " with the cluster's unseal keys.";
+    return statusBeforeJoin.type().equals("shamir")
+        ? "To complete the join, unseal " + node + " with the cluster's unseal keys."
+        : node + " will auto-unseal and complete the join.";
   }
 
   @Command(

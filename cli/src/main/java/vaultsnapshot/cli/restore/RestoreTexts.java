@@ -63,9 +63,9 @@ final class RestoreTexts {
             "Backup",
             backup
                 .map(SafetyBackup::describeLocation)
-                .map(
+                .map(location ->
                     "The current data will first be backed up to %s, unless you add --no-backup."
-                        ::formatted)
+                        .formatted(location))
                 .orElse("None"))
         + warningRow(snapshot, plan, clusterName)
         + damageTexts.planRows()
@@ -92,7 +92,8 @@ final class RestoreTexts {
         .consequences()
         .ifPresent(knownConsequences ->
             lines.addAll(
-                new ConsequenceTexts(knownConsequences, false, ListLimit.UNLIMITED).recap()));
+                new ConsequenceTexts(knownConsequences, /* listAll= */ false, ListLimit.UNLIMITED)
+                    .recap()));
     String lossText = describeLosses(plan, LostItemTexts::summary);
     lines.add(lossText.isEmpty() ? "" : "Lost: " + lossText);
     lines.add(SettingsTexts.planWarning(plan));
@@ -177,22 +178,24 @@ final class RestoreTexts {
         .errorsByMount()
         .forEach((path, error) -> lines.add(Printable.escapeLine(path + ": " + error)));
     String failingRow = row("Failing", lines, listLimit);
-    lines.clear();
+
+    List<String> advice = new ArrayList<>();
     if (check.hasOtherMountError()) {
-      lines.add(
+      advice.add(
           "Install and register the correct plugin versions for these mounts, then restart"
               + " the active node. See its log for details.");
     }
     if (check.hasTaintedMount()) {
-      lines.add(
+      advice.add(
           "A 'tainted' error means that the mount was being disabled or moved when the snapshot was taken. To recover its data, run 'recover' with an earlier snapshot.");
     }
+    boolean isRootUnchecked = check.uncheckedNamespaces().contains("");
     String namespaceSuffix =
-        check.uncheckedNamespaces().contains("")
+        isRootUnchecked
             ? ""
             : " in " + Printable.escapeLine(String.join(", ", check.uncheckedNamespaces()));
     return failingRow
-        + row("", lines.toArray(String[]::new))
+        + row("", advice.toArray(String[]::new))
         + (check.uncheckedNamespaces().isEmpty()
             ? ""
             : ("The secrets engines and auth methods%s weren't checked, because your token"

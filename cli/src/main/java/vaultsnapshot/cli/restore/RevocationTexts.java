@@ -15,7 +15,9 @@ import vaultsnapshot.recovery.snapshot.leases.Lease;
 
 /** The next steps that revoke tokens that shouldn't be valid after a restore. */
 record RevocationTexts(TargetCluster target, CommandRenderer commands) {
-  /** Not reduced to fit the screen, because no later run can list the tokens again. */
+  /**
+   * The most tokens that get a command each, whatever the screen's size: no later run lists them.
+   */
   private static final int MAX_COMMANDS = 10;
 
   /**
@@ -80,8 +82,7 @@ record RevocationTexts(TargetCluster target, CommandRenderer commands) {
     if (tokens.isEmpty() || isOnlyInitialToken) {
       return "";
     }
-    // Each command sets VAULT_ADDR. The accessor is also valid in the cluster that the token came
-    // from, so the command could otherwise revoke the token there.
+    // The renderer adds VAULT_ADDR, or a command could revoke the token in its original cluster.
     return "These root tokens aren't in the snapshot, but were carried over and can read the restored data. After an attack, revoke all but your own. If you restored another cluster's snapshot here earlier, some belong to that cluster. Identify those by their creation times, and revoke them. This also revokes their child tokens."
         + tokens.stream()
             .map(token ->

@@ -18,7 +18,7 @@ final class VersionTexts {
    */
   static String planLine(RestorePlan plan) {
     ServerVersion snapshotVersion = plan.payload().incomingSnapshot().version();
-    // An upgrade often replaces all nodes, so the cluster's own snapshot can list other ones.
+    // An upgrade often replaces all nodes, so OTHER_NODES counts as the same cluster.
     boolean isInPlace =
         plan.comparison().sourceRelation() != ClusterComparison.SourceRelation.OTHER_CLUSTER
             && plan.sourceState() != SourceClusterState.STILL_RUNNING;

@@ -26,7 +26,7 @@ import vaultsnapshot.recovery.merge.UndoSelection;
  * Reminds the user of their own runs in an undo's period. If a run replaced a value that no
  * scheduled snapshot has, the undo finds nothing to revert, and the run's backup has the only copy.
  *
- * <p>The files are only quoted. Their snapshots are never used unless the user pastes the command.
+ * <p>A reminder only quotes a run's {@code revert.txt}. The user decides whether to follow it.
  */
 public final class EarlierRuns {
   private static final int MAX_SHOWN = 3;
@@ -36,7 +36,8 @@ public final class EarlierRuns {
   private static final Duration ROUNDING_TOLERANCE = Duration.ofMillis(500);
 
   /**
-   * Matches only a whole command: without its {@code --paths}, it would revert others' work too.
+   * Matches the rest of the line "To revert this run…:" (group 1), and the command below it (group
+   * 2). The command must have its {@code --paths}, or it would revert others' work too.
    */
   private static final Pattern REVERT_COMMAND_PATTERN =
       Pattern.compile(
@@ -106,7 +107,7 @@ public final class EarlierRuns {
             .toList();
   }
 
-  /** A revert suggests commands that start from its backup, so a reminder would be circular. */
+  /** An undo that starts from a run's backup is already reverting it, and needs no reminder. */
   private static boolean isBackupOf(Run run, Path snapshot) {
     return Stream.of(snapshot, snapshot.toAbsolutePath().normalize())
         .anyMatch(

@@ -12,9 +12,10 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
- * The file with all paths of a run's plan, by which {@link EarlierRuns} tells whether the run
- * concerns an undo. {@code revert.txt} names only a few, and only a run with a backup has a file
- * for {@code --paths}. Both of those omit the namespace.
+ * Stores all full paths of a run's plan in {@code planned.json}, so that {@link EarlierRuns} can
+ * leave out the runs that have nothing to do with an undo. The run's other files don't serve:
+ * {@code revert.txt} lists at most ten paths, {@code paths} needs a backup, and both omit the
+ * namespace.
  */
 final class PlannedPaths {
   private static final String PATHS_FIELD = "paths";
@@ -34,7 +35,7 @@ final class PlannedPaths {
     try {
       directory.write(directory.plannedPathsFile(), Json.of(PATHS_FIELD, paths).toString());
     } catch (IOException unwritable) {
-      // Without the file, the run concerns every undo.
+      // Without the file, every undo of this period reminds the user of the run.
     }
   }
 
@@ -59,9 +60,12 @@ final class PlannedPaths {
   }
 
   private static boolean selects(UndoSelection selection, FullPath path) {
-    // A mount's path also selects its tuning.
-    FullPath tunedMount = new FullPath(TUNE_PATH_PATTERN.matcher(path.text()).replaceFirst("$1"));
-    ItemRef item = new ItemRef(path.text(), path, List.of(tunedMount));
+    // Selecting kv/ also selects sys/mounts/kv/tune. Any other path is its own alias.
+    FullPath alias = new FullPath(TUNE_PATH_PATTERN.matcher(path.text()).replaceFirst("$1"));
+    ItemRef item = new ItemRef(/* id= */ path.text(), path, List.of(alias));
+
+    // The file doesn't say which paths are mounts, so try the path and each parent as one. The undo
+    // may select something inside the path, the path itself, or the mount around it.
     return selection.selectsPartOf(path)
         || path.selfAndParents().stream()
             .anyMatch(mount -> selection.wantsItemOfDeletedMount(mount, item));

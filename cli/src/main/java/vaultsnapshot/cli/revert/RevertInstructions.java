@@ -20,15 +20,15 @@ record RevertInstructions(
     List<String> secretsWithoutCommand,
     List<Access> accessWithoutCommand,
     List<String> createdPaths) {
+  // EarlierRuns finds its values in revert.txt by these texts.
   static final String CLUSTER_ID_LABEL = "Cluster ID: ";
   static final String STARTED_LABEL = "Started: ";
   static final String PATHS_LABEL = "Planned paths: ";
-
-  /** Begins the introduction of the {@code undo} command. */
   static final String UNDO_INTRODUCTION = "To revert this run";
 
   private static final int MAX_COMMANDS_SHOWN = 3;
 
+  /** A created item that grants access. If {@code mayDeny}, deleting it can lift a deny rule. */
   record Access(String path, boolean mayDeny) {}
 
   RevertInstructions {
@@ -76,19 +76,24 @@ record RevertInstructions(
               + joinPaths.apply(createdPaths));
     }
     if (!accessWithoutCommand.isEmpty()) {
-      List<String> grantingPaths = accessPaths(/* mayDeny= */ false);
-      List<String> denyingPaths = accessPaths(/* mayDeny= */ true);
-      paragraphs.add(
-          "If this run was a mistake, review the access that it created"
-              + (grantingPaths.isEmpty() ? "" : ": " + joinPaths.apply(grantingPaths))
-              + (denyingPaths.isEmpty()
-                  ? ""
-                  : (grantingPaths.isEmpty()
-                          ? ". Deleting it can lift a denial: "
-                          : ". Also review these, but deleting them can lift a denial: ")
-                      + joinPaths.apply(denyingPaths)));
+      paragraphs.add(accessParagraph(joinPaths));
     }
     return paragraphs;
+  }
+
+  private String accessParagraph(Function<List<String>, String> joinPaths) {
+    List<String> granting = accessPaths(/* mayDeny= */ false);
+    List<String> denying = accessPaths(/* mayDeny= */ true);
+    String text = "If this run was a mistake, review the access that it created";
+    if (granting.isEmpty()) {
+      return text + ". Deleting it can lift a denial: " + joinPaths.apply(denying);
+    }
+    text += ": " + joinPaths.apply(granting);
+    return denying.isEmpty()
+        ? text
+        : text
+            + ". Also review these, but deleting them can lift a denial: "
+            + joinPaths.apply(denying);
   }
 
   private List<String> accessPaths(boolean mayDeny) {

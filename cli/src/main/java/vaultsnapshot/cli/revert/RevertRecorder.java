@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.cli.advice.CliCommand;
+import vaultsnapshot.cli.advice.CommandRenderer;
 import vaultsnapshot.cli.cluster.LiveSnapshots;
 import vaultsnapshot.cli.context.CommandContext;
 import vaultsnapshot.cli.pause.RunRecorder;
@@ -48,9 +49,7 @@ public final class RevertRecorder {
   private final RunRecorder runRecord;
   private final RunFiles files;
 
-  /**
-   * False with {@code --no-backup}. The report then takes no backup, so no paths are saved either.
-   */
+  /** False with {@code --no-backup}, which also makes {@code report.takesBackup()} false. */
   private final boolean mayWriteFiles;
 
   private final Instant startedAt;
@@ -209,7 +208,9 @@ public final class RevertRecorder {
     try {
       boolean canUndo = snapshotBeforeRun().isPresent();
       Optional<RevertStep> undoStep =
-          canUndo ? Optional.of(undoStep(selection, Optional.empty())) : Optional.empty();
+          canUndo
+              ? Optional.of(undoStep(selection, /* afterSnapshot= */ Optional.empty()))
+              : Optional.empty();
       RevertInstructions instructions = manualRevert.instructionsForPlan(undoStep);
       // The commands that delete new users and roles are only added after the writes.
       boolean needsFile = instructions.isWorthSaving() || manualRevert.createsUsersOrRoles();
@@ -222,7 +223,8 @@ public final class RevertRecorder {
       }
       boolean isSaved = save(instructions, List.of(SAVED_BEFORE_WRITES_CAVEAT));
       // A script gets the instructions themselves at the end, and a person only this pointer.
-      if (isSaved && !context.outputMode().printsOnScreen(TextKind.REVERT_ADVICE)) {
+      boolean isScript = context.outputMode().printsOnScreen(TextKind.REVERT_ADVICE);
+      if (isSaved && !isScript) {
         pointToFile();
       }
       return isSaved;
@@ -267,7 +269,7 @@ public final class RevertRecorder {
   }
 
   private void endWithCommands(RevertInstructions instructions, Writes writes) {
-    boolean isSaved = save(instructions, List.of());
+    boolean isSaved = save(instructions, /* caveats= */ List.of());
 
     // If all went well, a person who knows the file doesn't need its text on the screen too.
     // ESSENTIAL is always printed, and REVERT_ADVICE only for scripts.
@@ -348,36 +350,15 @@ public final class RevertRecorder {
             snapshotBeforeRun().orElseThrow(),
             afterSnapshot,
             files.getOrCreateDirectory().pathFile());
-    List<String> prerequisites = new ArrayList<>();
-    if (!writtenSelection.mountsBlockingUndo().isEmpty()) {
-      prerequisites.add(
-          "move %s to another path"
-              .formatted(String.join(" and ", writtenSelection.mountsBlockingUndo())));
-    }
-    if (!writtenSelection.namesBlockingUndo().isEmpty()) {
-      prerequisites.add("rename " + String.join(" and ", writtenSelection.namesBlockingUndo()));
-    }
+    CommandRenderer renderer = report.suggestions().commandRenderer().withExplicitCluster();
     return new RevertStep(
-        RevertInstructions.UNDO_INTRODUCTION
-            + (afterSnapshot.isPresent() ? "" : ", and also any later edits at its paths")
-            + (prerequisites.isEmpty()
-                ? ":"
-                : ", first %s, and then run:".formatted(String.join(", ", prerequisites))),
-        List.of(
-            report
-                .suggestions()
-                .commandRenderer()
-                .withExplicitCluster()
-                .render(command)
-                .orElseThrow()));
+        writtenSelection.undoIntroduction(afterSnapshot.isPresent()),
+        List.of(renderer.render(command).orElseThrow()));
   }
 
   private void savePaths(RevertSelection writtenSelection) throws IOException {
-    files
-        .getOrCreateDirectory()
-        .write(
-            files.getOrCreateDirectory().pathFile(),
-            String.join("\n", writtenSelection.pathFileLines()));
+    RunDirectory directory = files.getOrCreateDirectory();
+    directory.write(directory.pathFile(), String.join("\n", writtenSelection.pathFileLines()));
   }
 
   /** Returns whether revert.txt was written. Otherwise, the terminal gets all of its commands. */
@@ -396,10 +377,9 @@ public final class RevertRecorder {
       paragraphs.add(deletionAdvice + ".");
     }
     try {
-      files
-          .getOrCreateDirectory()
-          .write(files.getOrCreateDirectory().instructionsFile(), String.join("\n\n", paragraphs));
-      PlannedPaths.save(files.getOrCreateDirectory(), selection.changes());
+      RunDirectory directory = files.getOrCreateDirectory();
+      directory.write(directory.instructionsFile(), String.join("\n\n", paragraphs));
+      PlannedPaths.save(directory, selection.changes());
       return true;
     } catch (IOException unwritable) {
       return false;

@@ -1,6 +1,7 @@
 package vaultsnapshot.cli.revert;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,11 +18,12 @@ import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.recovery.undo.UndoLimitations;
 
-/** What the {@code undo} command that reverts a run selects. */
+/** The changes of a run, and the {@code undo} command that reverts them. */
 public record RevertSelection(String namespace, List<PlannedChange> changes) {
   /**
-   * Ends each line of the run's {@code --paths} file. {@code undo} accepts that such a path matches
-   * no change, and reverts a run if all lines have it.
+   * Marks each line that a run writes to its {@code --paths} file. For a marked line, {@code undo}
+   * doesn't complain if the path has no change. If all lines are marked, {@code undo} knows that it
+   * is reverting a run.
    */
   public static final String REVERT_LINE_SUFFIX = "  # written or attempted";
 
@@ -35,12 +37,21 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
     return new Plan(changes, List.of(), List.of(), 0).replacesData();
   }
 
-  List<String> mountsBlockingUndo() {
-    return quotedPathsOf(UndoLimitations::movesMountAside);
-  }
-
-  List<String> namesBlockingUndo() {
-    return quotedPathsOf(UndoLimitations::takesAnotherItemsName);
+  /** Returns the sentence before the command, with what the user must do by hand first. */
+  String undoIntroduction(boolean hasAfterSnapshot) {
+    // Undo keeps a recovered mount, issuer or key, which blocks the one whose path or name it took.
+    List<String> mounts = quotedPathsOf(UndoLimitations::movesMountAside);
+    List<String> items = quotedPathsOf(UndoLimitations::takesAnotherItemsName);
+    List<String> steps = new ArrayList<>();
+    if (!mounts.isEmpty()) {
+      steps.add("move %s to another path".formatted(String.join(" and ", mounts)));
+    }
+    if (!items.isEmpty()) {
+      steps.add("rename " + String.join(" and ", items));
+    }
+    return RevertInstructions.UNDO_INTRODUCTION
+        + (hasAfterSnapshot ? "" : ", and also any later edits at its paths")
+        + (steps.isEmpty() ? ":" : ", first %s, and then run:".formatted(String.join(", ", steps)));
   }
 
   private List<String> quotedPathsOf(Predicate<PlannedChange> isWanted) {
@@ -50,6 +61,7 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
         .toList();
   }
 
+  /** The lines have the format of {@code diff}, where {@code ~} marks a changed path. */
   List<String> pathFileLines() {
     return changes.stream()
         .flatMap(change -> change.writtenPaths().stream())
@@ -61,22 +73,27 @@ public record RevertSelection(String namespace, List<PlannedChange> changes) {
   }
 
   /**
-   * Returns the command. Without the second snapshot, it keeps the current credentials, because
-   * someone may have rotated them since the run.
+   * Without {@code afterSnapshot}, the command keeps the current credentials, because someone may
+   * have rotated them since the run.
    */
   CliCommand undoCommand(Path beforeSnapshot, Optional<Path> afterSnapshot, Path pathFile) {
+    Set<FullPath> explicitPaths = commandLinePathsOf(UndoLimitations::needsExactPath);
+    Set<FullPath> oldCredentials =
+        afterSnapshot.isPresent()
+            ? commandLinePathsOf(UndoLimitations::needsOldCredentials)
+            : Set.of();
     return new SuggestedUndo(
             beforeSnapshot.toString(),
             afterSnapshot.map(Path::toString),
-            commandLinePathsOf(UndoLimitations::needsExactPath),
-            commandLinePathsOf(
-                change -> afterSnapshot.isPresent() && UndoLimitations.needsOldCredentials(change)),
+            explicitPaths,
+            oldCredentials,
             /* isExact= */ false,
             Exclusions.NONE,
             /* hasPathFile= */ true)
         .withOptions(List.of("--paths", pathFile.toString()));
   }
 
+  /** Leaves out a path that can't be typed, because the command couldn't be printed with it. */
   private Set<FullPath> commandLinePathsOf(Predicate<PlannedChange> isWanted) {
     return changes.stream()
         .filter(isWanted)

@@ -26,8 +26,8 @@ public final class DeletedSnapshotWarning {
     }
     SnapshotName selectedName = inBucket.name().get();
     Predicate<SnapshotName> matchesArgument = matcherFor(argument);
+    // An argument that matches neither as a time nor as a label is the snapshot's exact name.
     if (!matchesArgument.test(selectedName)) {
-      // The argument names exactly this snapshot.
       return;
     }
     Predicate<SnapshotName> isNewerMatch =

@@ -24,18 +24,21 @@ record ExternalSnapshotSelector(CommandContext context, ExternalHistory history)
       throws IOException, InterruptedException {
     int position = positionAt(cutoff);
     HistoryFile chosenFile = history.timeline().readFileAt(position).orElseThrow();
+
+    // The cluster check reads further files, and singleSnapshotHint depends on that.
     history.requireOneCluster(position);
-    history.describeSkippedFolders().ifPresent(context::informOnce);
+    history.hints().describeSkippedFolders().ifPresent(context::informOnce);
     TimeMatch match = TimeMatch.of(history.storedHistory(), chosenFile, cutoff);
     checkSkippedFiles(match, onUnreadableMatch);
     NodeMismatch.find(history.storedHistory().tierFolderRules(), chosenFile)
         .map(nodes ->
             TrustCheckTexts.warningText(HistoryNeighbors.warningAbout(nodes, history.address())))
         .ifPresent(context::warnOnce);
-    history.singleSnapshotHint().ifPresent(context::informOnce);
+    history.hints().singleSnapshotHint().ifPresent(context::informOnce);
     return history.select(history.entryOf(chosenFile));
   }
 
+  /** Returns the position (0 is the newest) of the newest usable file up to a time, or throws. */
   private int positionAt(Instant cutoff) throws IOException, InterruptedException {
     Optional<HistoryFile> oldestFile = Optional.empty();
     for (int position = 0; history.timeline().readFileAt(position).isPresent(); position++) {
@@ -50,29 +53,34 @@ record ExternalSnapshotSelector(CommandContext context, ExternalHistory history)
     if (oldestFile.isEmpty()) {
       throw new ExplainedException(history.noSnapshotMessage(context));
     }
-    history.describeSkippedFolders().ifPresent(context::informOnce);
-    history.singleSnapshotHint().ifPresent(context::informOnce);
+    history.hints().describeSkippedFolders().ifPresent(context::informOnce);
+    history.hints().singleSnapshotHint().ifPresent(context::informOnce);
+    throw tooEarlyError(cutoff, oldestFile.get());
+  }
+
+  private ExplainedException tooEarlyError(Instant cutoff, HistoryFile oldest)
+      throws IOException, InterruptedException {
+    String message =
+        "No snapshot was taken at or before %s. The oldest is %s, from %s."
+            .formatted(cutoff, Printable.escapeLine(oldest.name()), oldest.time());
     long unreadableCount =
         history.timeline().filesReadSoFar().stream()
             .filter(file -> file.problem().isPresent())
             .count();
-    throw new ExplainedException(
-        "No snapshot was taken at or before %s. The oldest is %s, from %s.%s"
-            .formatted(
-                cutoff,
-                Printable.escapeLine(oldestFile.get().name()),
-                oldestFile.get().time(),
-                unreadableCount == 0
-                    ? ""
-                    : " The time of %s is unknown. To see why, run:%s"
-                        .formatted(
-                            Amounts.count(unreadableCount, "other file"),
-                            CommandRenderer.of(context).line("list"))));
+    if (unreadableCount > 0) {
+      message +=
+          " The time of %s is unknown. To see why, run:%s"
+              .formatted(
+                  Amounts.count(unreadableCount, "other file"),
+                  CommandRenderer.of(context).line("list"));
+    }
+    return new ExplainedException(message);
   }
 
   private void checkSkippedFiles(
       TimeMatch match, SnapshotSelector.OnUnreadableMatch onUnreadableMatch)
       throws ExplainedException {
+    // Of the skipped files, these may hold newer data, so the messages name them by preference.
     List<HistoryFile> blockingFiles = match.filesForbiddingFallback();
     if (onUnreadableMatch == SnapshotSelector.OnUnreadableMatch.FAIL && !blockingFiles.isEmpty()) {
       throw new ExplainedException(
@@ -100,6 +108,6 @@ record ExternalSnapshotSelector(CommandContext context, ExternalHistory history)
                 : " (and %s, which 'list' shows)"
                     .formatted(Amounts.count(files.size() - 1, "earlier file")),
             firstFile.problem().orElseThrow(),
-            firstFile.mayBeCompressedOrEncrypted() ? " " + ExternalHistory.UNPACK_ADVICE : "");
+            firstFile.mayBeCompressedOrEncrypted() ? " " + HistoryHints.UNPACK_ADVICE : "");
   }
 }

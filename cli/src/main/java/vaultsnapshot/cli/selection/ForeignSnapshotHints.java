@@ -157,10 +157,7 @@ public final class ForeignSnapshotHints {
             : "");
   }
 
-  /**
-   * Returns the running command's arguments with the option, or those of {@code list} if the
-   * command doesn't have it.
-   */
+  /** Adds {@code --history} to the typed command if it accepts that, or else to {@code list}. */
   private static List<String> argumentsWithHistory(
       CommandContext context, HistoryAddress historyAddress) {
     List<String> typedArguments = context.historyOption().commandArguments();
@@ -170,7 +167,8 @@ public final class ForeignSnapshotHints {
     for (int i = 0; i < endOfOptions; i++) {
       String name = typedArguments.get(i).replaceFirst("=.*", "");
       if (DROPPED_OPTIONS.contains(name)) {
-        i += name.equals(typedArguments.get(i)) ? 1 : 0;
+        boolean hasSeparateValue = name.equals(typedArguments.get(i));
+        i += hasSeparateValue ? 1 : 0;
       } else if (!DROPPED_FLAGS.contains(name)) {
         words.add(typedArguments.get(i));
       }
@@ -184,8 +182,7 @@ public final class ForeignSnapshotHints {
     }
     words.addAll(List.of(HistoryOption.OPTION, historyAddress.toOptionValue()));
 
-    // With the option, no stack is searched, so pass on the profile and Region that led to this
-    // bucket.
+    // With --history, no stack is searched, so pass on this bucket's profile and Region.
     Optional<AwsAccount> stackAccount = context.clusterChoice().accountOf(historyAddress.bucket());
     Optional<String> profile =
         context.aws().profileOption().or(() -> stackAccount.flatMap(AwsAccount::profile));

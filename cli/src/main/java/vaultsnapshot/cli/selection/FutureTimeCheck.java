@@ -19,6 +19,7 @@ public final class FutureTimeCheck {
    */
   private static final Duration TOLERANCE = Duration.ofMinutes(5);
 
+  /** A date is only in the future if it has begun in no time zone. */
   private static final ZoneOffset EASTERNMOST_OFFSET = ZoneOffset.ofHours(14);
 
   private FutureTimeCheck() {}
@@ -63,10 +64,8 @@ public final class FutureTimeCheck {
   private static String futureTimeMessage(CommandContext context, String argument) {
     Instant now = context.clock().instant().truncatedTo(ChronoUnit.MINUTES);
     ZoneOffset localOffset = context.zone().getRules().getOffset(now);
+    ZoneOffset example = localOffset.equals(ZoneOffset.UTC) ? ZoneOffset.ofHours(9) : localOffset;
     return "%s is in the future. It is %s now, and times are UTC. For a local time, add its offset, as in %s"
-        .formatted(
-            argument,
-            now.atOffset(ZoneOffset.UTC),
-            now.atOffset(localOffset.equals(ZoneOffset.UTC) ? ZoneOffset.ofHours(9) : localOffset));
+        .formatted(argument, now.atOffset(ZoneOffset.UTC), now.atOffset(example));
   }
 }

@@ -60,8 +60,8 @@ public record SnapshotGap(
     for (SnapshotHistory.Entry entry : history.entriesSince(start).reversed()) {
       // Skip pre-restore backups, as selecting a snapshot by time does.
       if (!entry.isPreRestoreBackup()) {
-        Optional<Instant> takenAt = history.takenAt(entry).filter(requestedTime::isBefore);
-        if (takenAt.isPresent()) {
+        Optional<Instant> takenAt = history.takenAt(entry);
+        if (takenAt.isPresent() && takenAt.get().isAfter(requestedTime)) {
           return Optional.of(new NextSnapshot(entry.name(), takenAt.get()));
         }
       }

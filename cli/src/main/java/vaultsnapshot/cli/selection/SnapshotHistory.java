@@ -65,10 +65,7 @@ public interface SnapshotHistory extends AutoCloseable {
   /** Returns the error message for when the history has no snapshot. */
   String noSnapshotMessage(CommandContext context) throws IOException, InterruptedException;
 
-  /**
-   * Describes the snapshots beside this history's that it doesn't include, for a command that has
-   * found nothing.
-   */
+  /** Describes other tools' snapshots in the same place, for a command that has found nothing. */
   default Optional<String> describeIgnoredSnapshots(CommandContext context)
       throws InterruptedException {
     return Optional.empty();
@@ -80,8 +77,8 @@ public interface SnapshotHistory extends AutoCloseable {
   }
 
   /**
-   * Fails if the snapshots from a position on seem to alternate between clusters. For this
-   * program's backups, the backup audit reports that.
+   * Fails if the snapshots from a position (0 is the newest) on seem to alternate between clusters.
+   * This program's backups aren't checked here, because the backup audit does that.
    */
   default void requireOneCluster(int position) throws IOException, InterruptedException {}
 
@@ -107,7 +104,7 @@ public interface SnapshotHistory extends AutoCloseable {
   }
 
   /**
-   * Counts the snapshots after the one at a location and before a time. Copies count once, and
+   * Counts the snapshots after the one at a location and before a time. Duplicates count once, and
    * pre-restore backups don't count.
    */
   default long countBetween(String location, Instant end) throws IOException, InterruptedException {

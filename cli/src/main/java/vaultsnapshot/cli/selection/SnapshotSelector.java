@@ -31,9 +31,7 @@ public final class SnapshotSelector {
    */
   public enum OnUnreadableMatch {
     WARN,
-    /**
-     * For commands that would revert more than the user asked for, or certify the wrong snapshot.
-     */
+    /** For commands that would revert too much, or report another snapshot as verified. */
     FAIL
   }
 
@@ -105,7 +103,10 @@ public final class SnapshotSelector {
             "Reading",
             file ->
                 NonSnapshotFile.findUnusableFileError(
-                    file, selected.location(), context.aws().optionsToSuggest(), Path.of("")));
+                    file,
+                    selected.location(),
+                    context.aws().optionsToSuggest(),
+                    /* directory= */ Path.of("")));
     if (refusal.isPresent()) {
       throw refusal.get();
     }
@@ -220,7 +221,7 @@ public final class SnapshotSelector {
             .filter(name -> name.isManual() && name.label().equals(Labels.normalize(label)))
             .toList();
     if (matches.isEmpty()) {
-      throw CatalogConnection.unknownSnapshotError(label);
+      throw SnapshotArgumentErrors.unknownSnapshotError(label);
     }
     if (matches.size() > 1) {
       context.warn(

@@ -105,7 +105,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
     }
     Optional<Duration> age = parseAge(text);
     if (age.isEmpty()) {
-      // Accept a stamp only here: an argument that selects a snapshot takes it as an exact name.
+      // Only this method reads 20261122T020000Z as a time. A snapshot argument takes it as a name.
       return parseAbsolute(NAME_TIMESTAMP.matcher(text).replaceFirst("$1-$2-$3:$4:$5"));
     }
     return clock.instant().truncatedTo(ChronoUnit.SECONDS).minus(age.get());

@@ -42,20 +42,22 @@ public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose,
   @Override
   public void warn(Note warning) {
     switch (warning.code()) {
-      // The plan prints the first two, and the prompt for the recovery keys has said the third.
-      case SnapshotWarning.OTHER_CLUSTER,
-          PlanNotice.UNPROVEN_CLUSTER_ID,
-          SnapshotWarning.SPARE_KEY_USED -> {}
+      // The plan prints these.
+      case SnapshotWarning.OTHER_CLUSTER, PlanNotice.UNPROVEN_CLUSTER_ID -> {}
+      // The prompt for the recovery keys has said this.
+      case SnapshotWarning.SPARE_KEY_USED -> {}
       // Selecting a snapshot by its time may have found these already.
       case SnapshotWarning.RAFT_INDEX_DROPS,
           SnapshotWarning.SEVERAL_CLUSTERS,
           SnapshotWarning.OTHER_NODES ->
           context.warnOnce(TrustCheckTexts.warningText(warning));
+      // Nothing points to a forgery here, so the text isn't highlighted.
       case SnapshotWarning.SEAL_KEY_UNCONFIRMED -> context.inform(recordAndFormat(warning));
       default -> context.warn(recordAndFormat(warning));
     }
   }
 
+  /** Returns the text, and records it as shown, so that the plan doesn't repeat it. */
   private String recordAndFormat(Note warning) {
     String text = TrustCheckTexts.warningText(warning);
     context.outputState().recordWarningIfNew(text);
@@ -65,7 +67,7 @@ public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose,
   @Override
   public void requireConfirmation(String location, Note warning)
       throws IOException, InterruptedException {
-    // No plan has named the snapshot yet.
+    // Name the snapshot, because this question precedes the plan.
     String question = "Snapshot: %s\nUse this snapshot?".formatted(Printable.escapeLine(location));
     if (!mayAsk) {
       warn(warning);
@@ -101,7 +103,7 @@ public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose,
 
   @Override
   public void onSealKeyConfirmed(Seal seal) {
-    // Without a plan, there are no details that could name the key.
+    // A checked key's name moves to the plan's details, which a command that only reads lacks.
     if (purpose != SnapshotPurpose.READ) {
       context.outputState().markKeyChecked(seal.keyId());
     }

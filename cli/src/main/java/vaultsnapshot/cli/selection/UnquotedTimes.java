@@ -80,6 +80,7 @@ public final class UnquotedTimes {
         .map(optionPrefix::concat);
   }
 
+  /** Joins "2026-11-22" and "09:30", "09:30" and "UTC", or "2026-11-22T09:30" and a zone. */
   private static Optional<String> joinHalves(String firstHalf, String secondHalf) {
     if (TimeConverter.isDate(firstHalf)) {
       return Optional.of(TimeConverter.joinDateAndTime(firstHalf, secondHalf))

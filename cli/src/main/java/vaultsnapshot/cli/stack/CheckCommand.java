@@ -90,6 +90,7 @@ public final class CheckCommand implements Callable<Integer> {
   private void print(Report report, ClusterStatus status, boolean passed) {
     context.print(findingsTable(report) + "\n");
     context.printData(StatusTexts.formatTable(List.of(status), context.clock().instant()) + "\n");
+    // The findings table has already reported on the delivery of alarms.
     ClusterStatus remainingStatus = status.withoutDeliveryFindings();
     for (HealthProblem problem : remainingStatus.problems()) {
       String result = problem.severity() == HealthProblem.Severity.FAILED ? "failed" : "note";

@@ -45,13 +45,14 @@ final class SamOptions {
    * leading space.
    */
   static String optionsToSuggest(CommandContext context, SamEnvironment environment) {
-    return (environment.file().equals(DEFAULT_FILE)
-            ? ""
-            : " --config-file "
-                + Printable.shellWord(environment.file().toAbsolutePath().toString()))
-        + (environment.environmentName().equals(SamEnvironment.DEFAULT_NAME)
-            ? ""
-            : " --config-env " + Printable.shellWord(environment.environmentName()))
-        + context.aws().optionsToSuggest();
+    String options = "";
+    if (!environment.file().equals(DEFAULT_FILE)) {
+      options +=
+          " --config-file " + Printable.shellWord(environment.file().toAbsolutePath().toString());
+    }
+    if (!environment.environmentName().equals(SamEnvironment.DEFAULT_NAME)) {
+      options += " --config-env " + Printable.shellWord(environment.environmentName());
+    }
+    return options + context.aws().optionsToSuggest();
   }
 }

@@ -1,14 +1,10 @@
 package vaultsnapshot.cli.stack;
 
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,9 +16,7 @@ import vaultsnapshot.cli.context.Trait;
 import vaultsnapshot.cli.context.Traits;
 import vaultsnapshot.cli.options.ClusterLogin;
 import vaultsnapshot.cli.options.YesOption;
-import vaultsnapshot.cli.plan.text.ShortPathList;
 import vaultsnapshot.cli.terminal.SecretsInArguments;
-import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.core.config.GatewayHeaders;
 import vaultsnapshot.core.config.StorageSettings;
 import vaultsnapshot.core.config.VaultSettings;
@@ -30,7 +24,6 @@ import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.stack.samconfig.SamEnvironment;
-import vaultsnapshot.stack.setup.NetworkKind;
 import vaultsnapshot.stack.setup.Setup;
 import vaultsnapshot.stack.setup.SetupPlan;
 import vaultsnapshot.stack.setup.SetupPlan.LoginResource;
@@ -95,66 +88,69 @@ public final class SetupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Map<String, String> parameters = parseTemplateParameters();
+    requireValidOptions();
     try (VaultClient vault = ClusterLogin.connectWithRetries(context)) {
       VaultSettings settings = VaultVariables.settings(context.environment());
       Setup setup = new Setup(ClusterLogin.logIn(context, vault), settings, context.aws());
       SetupRequest request =
-          new SetupRequest(cluster, role, sam.configFile(context), sam.environment, parameters);
+          new SetupRequest(
+              cluster, role, sam.configFile(context), sam.environment, templateParameters());
       // Warn before planning, which fails if the environment's Region is down.
       warnIfRegionDiffers(request.readEnvironment());
-      SetupPlan plan = setup.plan(request);
-      AccountDialog accountDialog = new AccountDialog(context, plan.target());
-      context.print(describePlan(plan, accountDialog, settings));
-      if (plan.tiesClusterToAccount()
-          && !accountDialog.confirmAccountIfUnexpected(cluster, dryRun)) {
-        context.print("Nothing was changed.");
-        return ExitCode.FAILED;
-      }
-      if (!dryRun
-          && !plan.optionalNodeAddresses().isEmpty()
-          && yes.askOptionalQuestion(
-              context,
-              "Add the node addresses of %s to the stack parameter VaultAddr? Answer no if Lambda can only reach a load balancer."
-                  .formatted(cluster))) {
-        plan = plan.withNodeAddresses();
-      }
-      plan = askAboutHeaders(plan, settings.headers());
-      printPlanWarnings(plan, settings);
-      if (plan.changesNothing()) {
-        context.print(
-            plan.unverifiedAddress().isPresent()
-                ? "Nothing was changed, because setup never replaces a secret."
-                : "Setup found nothing to create or update. Nothing was changed.");
-      } else if (dryRun) {
-        context.print(CommandContext.DRY_RUN_MESSAGE);
-        return ExitCode.SUCCESS;
-      } else if (yes.askFinalConfirmation(
-          context, shortSummary(plan, settings) + "\nApply these changes?")) {
-        String arn = setup.apply(plan);
-        context.print(
-            (plan.missingParts().contains(LoginResource.SECRET)
-                    ? "The new Vault credentials work. They are stored in "
-                    : "Done. The Vault credentials are stored in ")
-                + arn);
-      } else {
-        context.print("Nothing was changed.");
-        return ExitCode.FAILED;
-      }
-      String options = SamOptions.optionsToSuggest(context, plan.environment());
-      // The release archive includes the built function, so it needs no 'sam build'.
-      String buildCommandLine =
-          Files.exists(sam.file.resolveSibling("function.zip")) ? "" : "  sam build\n";
+      return reviewAndApply(setup, setup.plan(request), settings);
+    }
+  }
+
+  private int reviewAndApply(Setup setup, SetupPlan draft, VaultSettings settings)
+      throws IOException, InterruptedException {
+    SetupTexts texts = new SetupTexts(cluster, role, sam.file, settings);
+    AccountDialog account = new AccountDialog(context, draft.target());
+    context.print(texts.describePlan(draft, account));
+    if (draft.tiesClusterToAccount() && !account.confirmAccountIfUnexpected(cluster, dryRun)) {
+      return cancel();
+    }
+
+    SetupPlan plan = askAboutHeaders(askAboutNodeAddresses(draft), settings.headers());
+    texts.printWarnings(context, plan);
+    if (plan.changesNothing()) {
+      // An unverified address needs another CA certificate in the secret, which the user must add.
       context.print(
-          "\nNext:\n%s  sam deploy%s%s%s"
-              .formatted(
-                  buildCommandLine,
-                  options,
-                  CommandRenderer.withoutInheritedSettings().line("check") + options,
-                  CommandRenderer.withoutInheritedSettings().line("backup")
-                      + backupOptions(plan.environment())));
+          plan.unverifiedAddress().isPresent()
+              ? "Nothing was changed, because setup never replaces a secret."
+              : "Setup found nothing to create or update. Nothing was changed.");
+      printNextSteps(plan.environment());
       return ExitCode.SUCCESS;
     }
+    if (dryRun) {
+      context.print(CommandContext.DRY_RUN_MESSAGE);
+      return ExitCode.SUCCESS;
+    }
+    if (!yes.askFinalConfirmation(context, texts.shortSummary(plan) + "\nApply these changes?")) {
+      return cancel();
+    }
+
+    String arn = setup.apply(plan);
+    context.print(
+        plan.missingParts().contains(LoginResource.SECRET)
+            ? "The new Vault credentials work. They are stored in " + arn
+            : "Done. The Vault credentials are stored in " + arn);
+    printNextSteps(plan.environment());
+    return ExitCode.SUCCESS;
+  }
+
+  private int cancel() {
+    context.print("Nothing was changed.");
+    return ExitCode.FAILED;
+  }
+
+  private SetupPlan askAboutNodeAddresses(SetupPlan plan) throws IOException, InterruptedException {
+    if (dryRun || plan.optionalNodeAddresses().isEmpty()) {
+      return plan;
+    }
+    String question =
+        "Add the node addresses of %s to the stack parameter VaultAddr? Answer no if Lambda can only reach a load balancer."
+            .formatted(cluster);
+    return yes.askOptionalQuestion(context, question) ? plan.withNodeAddresses() : plan;
   }
 
   /**
@@ -185,20 +181,20 @@ public final class SetupCommand implements Callable<Integer> {
     return plan;
   }
 
-  /**
-   * Returns the options for the suggested {@code backup} command. Adds {@code --cluster} for SAM's
-   * default environment, because unlike SAM, {@code backup} doesn't fall back to that environment
-   * if there are several clusters.
-   */
-  private String backupOptions(SamEnvironment environment) {
+  private void printNextSteps(SamEnvironment environment) {
     String options = SamOptions.optionsToSuggest(context, environment);
-    return environment.environmentName().equals(SamEnvironment.DEFAULT_NAME)
-        ? options + " --cluster " + cluster
-        : options;
+    // The release archive includes the built function, so it needs no 'sam build'.
+    String build = Files.exists(sam.file.resolveSibling("function.zip")) ? "" : "  sam build\n";
+    String check = CommandRenderer.withoutInheritedSettings().line("check") + options;
+    String backup = CommandRenderer.withoutInheritedSettings().line("backup") + options;
+    // Unlike SAM, 'backup' doesn't fall back to the default environment among several clusters.
+    if (environment.environmentName().equals(SamEnvironment.DEFAULT_NAME)) {
+      backup += " --cluster " + cluster;
+    }
+    context.print("\nNext:\n%s  sam deploy%s%s%s".formatted(build, options, check, backup));
   }
 
-  /** Validates the options, and returns the CloudFormation template parameters that they set. */
-  private Map<String, String> parseTemplateParameters() throws InvalidInputException {
+  private void requireValidOptions() throws InvalidInputException {
     InputProblems problems = new InputProblems();
     if (!StorageSettings.isValidClusterName(cluster) || SecretsInArguments.hasSecret(cluster)) {
       problems.add(
@@ -210,20 +206,28 @@ public final class SetupCommand implements Callable<Integer> {
           "--role-name",
           "must consist of lowercase letters, digits and dashes, and can't be root or default");
     }
-    if (!sam.environment.orElse("default").matches("(?!version$)[\\w-]{1,63}")) {
+    // samconfig.toml has a top-level key named version.
+    if (isInvalid(sam.environment, "(?!version$)[\\w-]{1,63}")) {
       problems.add("--config-env", "must consist of letters, digits and dashes");
     }
-    if (!email.orElse("a@b").matches("\\w[\\w.+'%=&/-]*@[\\w.-]+")) {
+    if (isInvalid(email, "\\w[\\w.+'%=&/-]*@[\\w.-]+")) {
       problems.add("--email", "must be a single email address, such as you@example.com");
     }
     if (subnets.isPresent() != groups.isPresent()
-        || !subnets.orElse("subnet-0").matches("subnet-[0-9a-f]+(,subnet-[0-9a-f]+)*+")
-        || !groups.orElse("sg-0").matches("sg-[0-9a-f]+(,sg-[0-9a-f]+)*+")) {
+        || isInvalid(subnets, "subnet-[0-9a-f]+(,subnet-[0-9a-f]+)*+")
+        || isInvalid(groups, "sg-[0-9a-f]+(,sg-[0-9a-f]+)*+")) {
       problems.add(
           "--subnets and --security-groups",
           "must be used together, with IDs such as subnet-0a1b,subnet-2c3d and sg-4e5f");
     }
     problems.throwIfAny("Invalid arguments");
+  }
+
+  private static boolean isInvalid(Optional<String> option, String regex) {
+    return option.isPresent() && !option.get().matches(regex);
+  }
+
+  private Map<String, String> templateParameters() {
     Map<String, String> parameters = new LinkedHashMap<>();
     email.ifPresent(value -> parameters.put("AlarmEmail", value));
     subnets.ifPresent(value -> parameters.put("SubnetIds", value));
@@ -231,84 +235,8 @@ public final class SetupCommand implements Callable<Integer> {
     return parameters;
   }
 
-  private String describePlan(SetupPlan plan, AccountDialog accountDialog, VaultSettings vault)
-      throws InvalidInputException {
-    TextTable table = new TextTable();
-    for (LoginResource part : LoginResource.values()) {
-      table.addRow(
-          plan.missingParts().contains(part) ? "create" : "keep",
-          switch (part) {
-            case POLICY -> "the policy '%s', which only allows taking snapshots".formatted(role);
-            case AUTH_METHOD -> "the auth method approle/";
-            case ROLE -> "the AppRole '%s'".formatted(role);
-            case SECRET ->
-                "the Secrets Manager secret "
-                    + plan.secretArn()
-                        .orElse(
-                            plan.stackName()
-                                + ", containing new AppRole credentials"
-                                + (vault.caCertificates().isEmpty() ? "" : ", your CA certificate")
-                                + vault
-                                    .tlsServerName()
-                                    .map(", the TLS server name "::concat)
-                                    .orElse(""));
-          });
-    }
-    if (!plan.changedParameters().containsKey("VaultAddr")) {
-      table.addRow(
-          "keep", "VaultAddr=" + plan.environment().parameters().getOrDefault("VaultAddr", ""));
-    }
-    plan.changedParameters().forEach((name, value) -> table.addRow("set", name + "=" + value));
-    if (plan.secretArn().isEmpty()) {
-      table.addRow("set", "CredentialsSecretArn to the new secret");
-      plan.target()
-          .tags()
-          .forEach((key, value) -> table.addRow("tag", "the new secret with " + key + "=" + value));
-    }
-    accountDialog.addInheritedSettings(table);
-    return "Cluster  %s at %s\nAccount  %s\nStack    %s in %s, [%s] in %s\n\n%s%s"
-        .formatted(
-            cluster,
-            SetupPlan.joinAddresses(vault.addresses()),
-            accountDialog.accountId(),
-            plan.stackName(),
-            plan.account().region()
-                + plan.account().profile().map(" with the AWS profile "::concat).orElse(""),
-            plan.environment().environmentName(),
-            sam.file,
-            table.text().indent(2),
-            plan.optionalNodeAddresses().isEmpty()
-                ? ""
-                : "\nOptional: the function can also reach the nodes directly if you add their addresses to VaultAddr: "
-                    + SetupPlan.joinAddresses(plan.optionalNodeAddresses()));
-  }
-
-  /** Repeats the essentials, because questions and warnings can push the plan off the screen. */
-  private String shortSummary(SetupPlan plan, VaultSettings vault) {
-    List<String> createdItems = new ArrayList<>();
-    for (LoginResource part : LoginResource.values()) {
-      if (plan.missingParts().contains(part)) {
-        createdItems.add(
-            switch (part) {
-              case POLICY -> "sys/policies/acl/" + role;
-              case AUTH_METHOD -> "auth/approle/";
-              case ROLE -> "auth/approle/role/" + role;
-              case SECRET -> "a secret ID of the AppRole '%s'".formatted(role);
-            });
-      }
-    }
-
-    String text =
-        "In short: this sets up the backups of %s (%s). No downtime.\n%s"
-            .formatted(
-                cluster,
-                vault.addresses().getFirst(),
-                ShortPathList.line("Creates in Vault", createdItems));
-    return text.strip();
-  }
-
   private void warnIfRegionDiffers(SamEnvironment environment) throws InvalidInputException {
-    // The Region in the sample's secret ARN is only a placeholder.
+    // In the samconfig.toml that the release ships, the secret ARN's Region is a placeholder.
     Optional<String> savedRegion =
         environment.isSetUp() ? environment.region() : environment.setting("region");
     if (savedRegion.isEmpty()) {
@@ -323,54 +251,6 @@ public final class SetupCommand implements Callable<Integer> {
                   environment.file(),
                   savedRegion.get(),
                   currentRegion.get()));
-    }
-  }
-
-  private void printPlanWarnings(SetupPlan plan, VaultSettings vault) {
-    Map<NetworkKind, URI> networks = new TreeMap<>();
-    plan.addresses().forEach(address -> networks.putIfAbsent(NetworkKind.of(address), address));
-    networks.forEach((network, address) -> {
-      String advice =
-          switch (network) {
-            case PUBLIC -> "";
-            case PRIVATE ->
-                plan.hasSubnets()
-                    ? ""
-                    : "is private, so the function needs subnets in your VPC to reach it. Run this command again with --subnets and --security-groups.";
-            case THIS_MACHINE ->
-                "is this machine, which Lambda can't reach. Before you deploy, set VaultAddr in "
-                    + sam.file
-                    + " to an address that Lambda can reach.";
-            case ONLY_IPV6 ->
-                "is IPv6-only, but the function only supports IPv4. Correct VaultAddr in "
-                    + sam.file
-                    + ".";
-          };
-      if (!advice.isEmpty()) {
-        context.inform("Warning: " + address + " " + advice);
-      }
-    });
-    plan.addressesOfOtherEnvironments().entrySet().stream()
-        .findFirst()
-        .ifPresent(sharedAddress ->
-            context.inform(
-                "Warning: %s is also the address of [%s], another environment in your SAM configuration, so two stacks would back up the same cluster. Check VAULT_ADDR and --cluster-name."
-                    .formatted(sharedAddress.getKey(), sharedAddress.getValue())));
-    plan.unverifiedAddress()
-        .ifPresent(address ->
-            context.inform(
-                "Warning: The Secrets Manager secret has no ca_cert that verifies the certificate of %s. Backups fail if the function gets the same certificate. Follow \"Update the CA certificate\" in docs/setup/login.md."
-                    .formatted(address)));
-    vault
-        .ignoredSettings()
-        .describeSkippedCaCertificates()
-        .ifPresent(skippedCasMessage ->
-            context.inform(
-                "Warning: " + skippedCasMessage + ". Setup doesn't store them for the function."));
-    if (vault.clientCertificate().isPresent()
-        && plan.missingParts().contains(LoginResource.SECRET)) {
-      context.inform(
-          "Warning: Your client certificate isn't copied to the Secrets Manager secret. If Vault requires one, add client_cert and client_key to the secret.");
     }
   }
 }

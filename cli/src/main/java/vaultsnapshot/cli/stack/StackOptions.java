@@ -46,8 +46,8 @@ final class StackOptions {
   }
 
   /**
-   * Returns the stack that the options select. Without options, that is the stack that {@code sam
-   * deploy} would use. If the user doesn't use SAM, searches the Region.
+   * Returns the stack of {@code --cluster} or {@code --stack-name}, or else the one that {@code sam
+   * deploy} would use. Without a samconfig.toml that is in use, it searches the Region.
    */
   ChosenStack find(CommandContext context) throws IOException {
     Optional<String> cluster = context.clusterChoice().clusterOption();

@@ -1,0 +1,39 @@
+package vaultsnapshot.cli.selection;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.recovery.tasks.ParallelCalls;
+
+/** Two unpacked snapshots. Closing the pair closes both. */
+public record SnapshotPair(TemporarySnapshot first, TemporarySnapshot second)
+    implements AutoCloseable {
+  /** Unpacks two snapshots in parallel, and shows the progress of only the first. */
+  public static SnapshotPair unpack(
+      CommandContext context, SelectedSnapshot first, SelectedSnapshot second)
+      throws IOException, InterruptedException {
+    Map<Integer, TemporarySnapshot> files = new ConcurrentSkipListMap<>();
+    try {
+      ParallelCalls.run(calls -> {
+        calls.add(() -> files.put(0, TemporarySnapshot.unpack(context, first)));
+        calls.add(() -> files.put(1, TemporarySnapshot.unpackSilently(context, second)));
+      });
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      for (TemporarySnapshot done : files.values()) {
+        done.close();
+      }
+      throw failure;
+    }
+    List<TemporarySnapshot> inOrder = List.copyOf(files.values());
+    return new SnapshotPair(inOrder.getFirst(), inOrder.getLast());
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (first) {
+      second.close();
+    }
+  }
+}
