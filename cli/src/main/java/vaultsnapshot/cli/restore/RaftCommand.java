@@ -77,8 +77,7 @@ public record RaftCommand(CommandContext context) {
     try (VaultClient vault = ClusterLogin.connectWithRetries(context)) {
       VaultSession cluster = ClusterLogin.logIn(context, vault);
       URI node = cluster.node().address();
-      // Check that the node is a peer first, because Vault reports success even for an unknown node
-      // ID.
+      // Check first, because Vault reports success even for an unknown node ID.
       List<String> members =
           RaftApi.of(cluster).listPeers().stream().map(RaftPeer::nodeId).toList();
       if (!members.contains(nodeId)) {

@@ -32,10 +32,7 @@ record RepairTexts(
         + "\nIf you restored because of an attack, review the plan of the 'recover' command above before you confirm. It also brings back these items' newer settings, which the attacker may have changed.";
   }
 
-  /**
-   * Returns the step that recreates removed namespaces, parents first, and recovers their keys.
-   * Only OpenBao has namespaces.
-   */
+  /** Only OpenBao has namespaces. Sorting them by path creates the parents first. */
   private String removedNamespacesStep() {
     List<LostKey> keys = credentials.lostKeys(Recoverability.NEEDS_NAMESPACE);
     if (keys.isEmpty()) {

@@ -7,11 +7,7 @@ import vaultsnapshot.cli.options.HostConfirmation;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
 import vaultsnapshot.recovery.restore.check.SourceClusterState;
 
-/**
- * The options of {@code restore}.
- *
- * @param sourceState what {@code --copy} or {@code --move} says about the snapshot's source cluster
- */
+/** The options of {@code restore}. {@code sourceState} stands for --copy or --move. */
 record RestoreArguments(
     boolean newCluster,
     SourceClusterState sourceState,

@@ -28,6 +28,7 @@ import vaultsnapshot.recovery.restore.RestoreImpact;
 import vaultsnapshot.recovery.restore.RestorePayload;
 import vaultsnapshot.recovery.restore.RestorePlan;
 import vaultsnapshot.recovery.restore.check.ClusterComparison;
+import vaultsnapshot.recovery.restore.check.ClusterComparison.SourceRelation;
 import vaultsnapshot.recovery.restore.check.SourceClusterState;
 import vaultsnapshot.recovery.restore.check.TargetWarning;
 import vaultsnapshot.recovery.snapshot.edit.RewriteReport;
@@ -43,9 +44,6 @@ final class RestoreTexts {
 
   private RestoreTexts() {}
 
-  /**
-   * Returns the restore's plan, which shows what will be replaced or lost, for the user to confirm.
-   */
   static String formatPlan(
       SelectedSnapshot snapshot,
       Optional<Instant> takenAt,
@@ -90,10 +88,9 @@ final class RestoreTexts {
             .formatted(plan.target().advertisedAddress(), source));
     plan.impact()
         .consequences()
-        .ifPresent(knownConsequences ->
+        .ifPresent(known ->
             lines.addAll(
-                new ConsequenceTexts(knownConsequences, /* listAll= */ false, ListLimit.UNLIMITED)
-                    .recap()));
+                new ConsequenceTexts(known, /* listAll= */ false, ListLimit.UNLIMITED).recap()));
     String lossText = describeLosses(plan, LostItemTexts::summary);
     lines.add(lossText.isEmpty() ? "" : "Lost: " + lossText);
     lines.add(SettingsTexts.planWarning(plan));
@@ -101,7 +98,6 @@ final class RestoreTexts {
     return String.join("\n", lines);
   }
 
-  /** Returns the rows that say which snapshot goes into which cluster. */
   private static String header(
       SelectedSnapshot snapshot,
       Optional<Instant> takenAt,
@@ -138,9 +134,7 @@ final class RestoreTexts {
       RestorePlan plan, boolean hasBackup, boolean listAll, ListLimit listLimit) {
     RestoreImpact impact = plan.impact();
     Optional<ConsequenceTexts> consequences =
-        impact
-            .consequences()
-            .map(knownConsequences -> new ConsequenceTexts(knownConsequences, listAll, listLimit));
+        impact.consequences().map(known -> new ConsequenceTexts(known, listAll, listLimit));
     return consequences.map(ConsequenceTexts::accessRow).orElse("")
         + row(
             "Lost",
@@ -205,15 +199,15 @@ final class RestoreTexts {
 
   /** Returns the rows about policies that the server can't parse, or that couldn't be checked. */
   static String policyRows(PolicyCheck check, ListLimit listLimit) {
-    List<String> policyErrors = new ArrayList<>();
+    List<String> errors = new ArrayList<>();
     check
         .errorsByPolicy()
-        .forEach((path, error) -> policyErrors.add(Printable.escapeLine(path + ": " + error)));
+        .forEach((path, error) -> errors.add(Printable.escapeLine(path + ": " + error)));
     String advice =
-        policyErrors.isEmpty()
+        errors.isEmpty()
             ? ""
             : "The server can't parse these policies, so it rejects all tokens that have them. Fix the policies and write them again. To read them, run 'vault-snapshot open' with the Vault or OpenBao version that took the snapshot.";
-    return row("Broken", policyErrors, listLimit)
+    return row("Broken", errors, listLimit)
         + row("", advice)
         + (check.isComplete()
             ? ""
@@ -241,14 +235,12 @@ final class RestoreTexts {
     String laterWritesText =
         plan.impact()
             .consequences()
-            .flatMap(knownConsequences ->
-                knownConsequences
-                    .itemChanges()
-                    .map(items -> new LostItemTexts(items, knownConsequences.accessChanges())))
+            .flatMap(known ->
+                known.itemChanges().map(items -> new LostItemTexts(items, known.accessChanges())))
             .map(wording)
             .map(String::strip)
             .orElse("Everything that was written since the snapshot.");
-    if (comparison.sourceRelation() == ClusterComparison.SourceRelation.SAME_CLUSTER) {
+    if (comparison.sourceRelation() == SourceRelation.SAME_CLUSTER) {
       return laterWritesText;
     }
     String allDataText =
@@ -256,9 +248,7 @@ final class RestoreTexts {
             ? "No secrets will be lost, because this cluster is new."
             : "All data in this cluster.";
     String lostDataText =
-        comparison.sourceRelation() == ClusterComparison.SourceRelation.OTHER_NODES
-            ? laterWritesText
-            : allDataText;
+        comparison.sourceRelation() == SourceRelation.OTHER_NODES ? laterWritesText : allDataText;
     return (lostDataText + "\n" + describeLostLogins(plan)).strip();
   }
 
@@ -266,8 +256,7 @@ final class RestoreTexts {
     if (plan.sourceState() == SourceClusterState.STILL_RUNNING) {
       return "Service tokens will stop working here, except this cluster's own root tokens. If this cluster already is a copy of the same source, its batch tokens can stay valid until they expire.";
     }
-    if (!plan.isRewritten()
-        && plan.comparison().sourceRelation() == ClusterComparison.SourceRelation.OTHER_NODES) {
+    if (!plan.isRewritten() && plan.comparison().sourceRelation() == SourceRelation.OTHER_NODES) {
       return "This cluster gets the snapshot's tokens, including root tokens, and its autopilot settings.";
     }
     if (!plan.isRewritten()) {
@@ -280,10 +269,7 @@ final class RestoreTexts {
             + " in the snapshot.";
   }
 
-  /**
-   * Returns generic warnings about leases and tokens, for a plan that couldn't compare the snapshot
-   * with the current data.
-   */
+  /** These are for a plan that couldn't compare the snapshot with the current data. */
   private static String genericLossWarnings(RestorePlan plan) {
     return (plan.target().contents().hasNoEngines()
             ? ""
@@ -312,8 +298,7 @@ final class RestoreTexts {
     if (impact.isComparedWithTarget() || plan.sourceState() == SourceClusterState.STILL_RUNNING) {
       return reason;
     }
-    boolean hasCurrentData =
-        plan.comparison().sourceRelation() != ClusterComparison.SourceRelation.OTHER_CLUSTER;
+    boolean hasCurrentData = plan.comparison().sourceRelation() != SourceRelation.OTHER_CLUSTER;
     return (hasCurrentData
             ? "This plan can't show who regains access. Anyone whose access was revoked, deleted or restricted since the snapshot will get it back.\n"
             : "")
@@ -328,36 +313,33 @@ final class RestoreTexts {
         + reason;
   }
 
-  private static String loginWarning(OperatorLogin operatorLogin) {
-    if (!operatorLogin.invalidatesOperatorToken()) {
+  private static String loginWarning(OperatorLogin login) {
+    if (!login.invalidatesOperatorToken()) {
       return "";
     }
     String tokenWarning = "Your current token will stop working after the restore.";
-    if (operatorLogin.loginMethods().isEmpty()) {
+    if (login.loginMethods().isEmpty()) {
       return tokenWarning
           + " Make sure that you have credentials that were valid when the snapshot was"
           + " taken.";
     }
-    List<String> logins = operatorLogin.loginMethods().get();
+    List<String> logins = login.loginMethods().get();
     if (logins.isEmpty()) {
       return tokenWarning
           + " The snapshot brings no auth method and no root token."
-          + (operatorLogin.keepsRootTokens()
+          + (login.keepsRootTokens()
               ? " To log in afterwards, use one of this cluster's root tokens."
               : " You may be locked out: read docs/outage/root-token-lost.md before you continue.");
     }
     return tokenWarning
-        + (operatorLogin.keepsRootTokens()
+        + (login.keepsRootTokens()
             ? " To log in afterwards, use one of this cluster's root tokens, or one of these"
                 + " from the snapshot: "
             : " To log in afterwards, you need credentials that were valid when the snapshot was taken. The snapshot has: ")
         + Printable.escapeLine(String.join(", ", logins));
   }
 
-  /**
-   * Returns a warning about nodes that are down, sealed or unreachable, because restarting other
-   * nodes after the restore could then cost the cluster its quorum.
-   */
+  /** Warns because restarting another node after the restore could cost the cluster its quorum. */
   static String unavailableNodesWarning(RestorePlan plan) {
     return plan.unavailableNodes().isEmpty()
         ? ""
@@ -365,19 +347,14 @@ final class RestoreTexts {
             .formatted(Printable.escapeLine(String.join(", ", plan.unavailableNodes())));
   }
 
-  /**
-   * Warns that the CLI can't unseal nodes that share an {@code api_addr}, because it can't choose
-   * which node gets the keys.
-   */
+  /** If nodes share an {@code api_addr}, the CLI can't choose which of them gets the keys. */
   private static String sharedAddressWarning(RestorePlan plan) {
-    List<Node> nodesSharingAddress = plan.nodes().stream().filter(Node::sharesAddress).toList();
-    if (nodesSharingAddress.isEmpty() || !plan.isRewritten() || !plan.target().seal().isShamir()) {
+    List<Node> nodes = plan.nodes().stream().filter(Node::sharesAddress).toList();
+    if (nodes.isEmpty() || !plan.isRewritten() || !plan.target().seal().isShamir()) {
       return "";
     }
     return "The CLI can't unseal these nodes, because they share one api_addr. If a node is sealed after the restore, connect to its own API port and unseal it yourself. Nodes: "
-        + nodesSharingAddress.stream()
-            .map(NextSteps::describeNode)
-            .collect(Collectors.joining(", "));
+        + nodes.stream().map(NextSteps::describeNode).collect(Collectors.joining(", "));
   }
 
   static String selfSealedNamespacesWarning(RestorePlan plan) {
@@ -396,12 +373,12 @@ final class RestoreTexts {
       return "The snapshot claims this cluster's ID, but has none of this cluster's keys.\n"
           + FORGERY_WARNING;
     }
-    if (comparison.sourceRelation() == ClusterComparison.SourceRelation.SAME_CLUSTER
+    if (comparison.sourceRelation() == SourceRelation.SAME_CLUSTER
         || comparison.target().contents().isEmpty()) {
       return "";
     }
     String nodes = String.join(", ", comparison.meta().nodes());
-    if (comparison.sourceRelation() == ClusterComparison.SourceRelation.OTHER_NODES) {
+    if (comparison.sourceRelation() == SourceRelation.OTHER_NODES) {
       return "The snapshot was taken on other nodes: %s.\nThis is normal if you have replaced the nodes since then. If you haven't, check VAULT_ADDR: it points to a different cluster than the one that took the snapshot."
           .formatted(nodes);
     }
@@ -415,10 +392,7 @@ final class RestoreTexts {
             clusterName.map(" and CLUSTER_NAME (%s)"::formatted).orElse(""));
   }
 
-  /**
-   * Warns of general risks of restoring into another product or cluster, where the CLI can't list
-   * the affected items.
-   */
+  /** Warns of another product's or cluster's risks, whose affected items the CLI can't list. */
   private static String compatibilityWarning(ClusterComparison comparison, RestorePayload payload) {
     if (payload instanceof PlainPayload) {
       if (comparison.changesProduct()) {
@@ -427,7 +401,7 @@ final class RestoreTexts {
       // Warn that the source cluster must be stopped. The snapshot records that cluster's active
       // node, so the target's standbys would contact it, be told that they aren't members, and
       // leave the target cluster.
-      return comparison.sourceRelation() != ClusterComparison.SourceRelation.SAME_CLUSTER
+      return comparison.sourceRelation() != SourceRelation.SAME_CLUSTER
               && !comparison.target().isOpenBao()
               && comparison.target().addresses().size() > 1
           ? "Stop the source cluster's nodes before you restore, or use --copy. If those nodes are still running, this cluster's standbys will connect to them and leave this cluster."
@@ -440,20 +414,13 @@ final class RestoreTexts {
             + PluginCatalog.READ_CATALOG_POLICY;
   }
 
-  /**
-   * Returns the name of the snapshot's source cluster, or its node addresses if the snapshot has no
-   * S3 metadata.
-   */
   static String describeOrigin(SelectedSnapshot snapshot, ClusterComparison comparison) {
     return snapshot
         .clusterDescription()
         .orElse("nodes " + String.join(", ", comparison.meta().nodes()));
   }
 
-  /**
-   * Returns the unseal keys or seal configuration that the cluster will need after the restore, if
-   * they differ from its current ones.
-   */
+  /** Returns the keys or seal that the cluster will need, if they differ from its current ones. */
   private static String describeKeysNeeded(ClusterComparison comparison) {
     return comparison.hasNewClusterOption() && comparison.snapshotOrigin().seal().isShamir()
         ? ("The unseal keys that were valid when the snapshot was taken. "
@@ -462,10 +429,7 @@ final class RestoreTexts {
         : sealChangeAdvice(comparison);
   }
 
-  /**
-   * Repeats those of the plan's warnings that still apply after the restore. They appear in the
-   * result too, because nobody reviews the plan in a scripted run.
-   */
+  /** The result repeats these warnings, because nobody reviews the plan in a scripted run. */
   static String lastingWarningsRow(RestorePlan plan) {
     return row(
         "Warning",
@@ -475,10 +439,7 @@ final class RestoreTexts {
             .toArray(String[]::new));
   }
 
-  /**
-   * Returns instructions for changing the nodes' seal configuration, or an empty string if the
-   * restore needs no such change.
-   */
+  /** Returns an empty string if the nodes' seal configuration can stay as it is. */
   static String sealChangeAdvice(ClusterComparison comparison) {
     Seal currentSeal = comparison.target().seal();
     Seal snapshotSeal = comparison.snapshotOrigin().seal();
@@ -501,10 +462,6 @@ final class RestoreTexts {
             .formatted(snapshotSeal.type(), snapshotSeal.describeKey());
   }
 
-  /**
-   * Returns the message that explains why the snapshot must be re-encrypted, and why that requires
-   * unseal keys.
-   */
   static String whyRewritten(ClusterComparison comparison, boolean isTestCopy) {
     String reason =
         switch (comparison.sourceRelation()) {

@@ -28,10 +28,10 @@ record RevocationTexts(TargetCluster target, CommandRenderer commands) {
    */
   List<String> revivedTokenSteps(Optional<LeaseChanges> changes, ListLimit listLimit) {
     return changes
-        .map(leaseChanges ->
+        .map(known ->
             List.of(
-                revivedRootTokensStep(leaseChanges.revivedRootTokens()),
-                revivedLeasedTokensStep(leaseChanges.revivedTokens(), listLimit)))
+                revivedRootTokensStep(known.revivedRootTokens()),
+                revivedLeasedTokensStep(known.revivedTokens(), listLimit)))
         .orElse(
             List.of(
                 "Revoke any tokens and secret IDs that you revoked after the snapshot was taken, because they are valid again."));
@@ -75,10 +75,10 @@ record RevocationTexts(TargetCluster target, CommandRenderer commands) {
    * previous data. They aren't revoked automatically, because only the user knows whether such a
    * token belongs to this cluster or came from an earlier restore of another cluster's snapshot.
    */
-  String keptRootTokensStep(OperatorLogin operatorLogin) {
-    List<RootTokens.Token> tokens = operatorLogin.carriedOverRootTokens();
+  String keptRootTokensStep(OperatorLogin login) {
+    List<RootTokens.Token> tokens = login.carriedOverRootTokens();
     boolean isOnlyInitialToken =
-        target.contents().isEmpty() && tokens.stream().allMatch(operatorLogin::isOperatorToken);
+        target.contents().isEmpty() && tokens.stream().allMatch(login::isOperatorToken);
     if (tokens.isEmpty() || isOnlyInitialToken) {
       return "";
     }
@@ -88,7 +88,7 @@ record RevocationTexts(TargetCluster target, CommandRenderer commands) {
             .map(token ->
                 revokeRootTokenLines(
                     token,
-                    operatorLogin.isOperatorToken(token)
+                    login.isOperatorToken(token)
                         ? " (your current token: keep it unless you have another way to log in)"
                         : ""))
             .collect(Collectors.joining());

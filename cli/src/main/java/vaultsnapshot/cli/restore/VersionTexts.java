@@ -3,7 +3,7 @@ package vaultsnapshot.cli.restore;
 import java.util.Optional;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.restore.RestorePlan;
-import vaultsnapshot.recovery.restore.check.ClusterComparison;
+import vaultsnapshot.recovery.restore.check.ClusterComparison.SourceRelation;
 import vaultsnapshot.recovery.restore.check.SourceClusterState;
 import vaultsnapshot.recovery.restore.check.TargetWarning;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
@@ -13,14 +13,13 @@ final class VersionTexts {
   private VersionTexts() {}
 
   /**
-   * Returns the plan's line for a cluster that was upgraded after the snapshot, or else an empty
-   * string. The server upgrades the restored data again.
+   * Returns a line if the cluster was upgraded since, as it then upgrades the restored data too.
    */
   static String planLine(RestorePlan plan) {
     ServerVersion snapshotVersion = plan.payload().incomingSnapshot().version();
     // An upgrade often replaces all nodes, so OTHER_NODES counts as the same cluster.
     boolean isInPlace =
-        plan.comparison().sourceRelation() != ClusterComparison.SourceRelation.OTHER_CLUSTER
+        plan.comparison().sourceRelation() != SourceRelation.OTHER_CLUSTER
             && plan.sourceState() != SourceClusterState.STILL_RUNNING;
     if (!isInPlace || !snapshotVersion.isOlderThan(plan.target().version())) {
       return "";

@@ -45,11 +45,7 @@ public final class EarlierRuns {
 
   private EarlierRuns() {}
 
-  /**
-   * What an undo covers.
-   *
-   * @param fromFile the FROM snapshot, if it is a local file
-   */
+  /** What an undo covers. {@code fromFile} is the FROM snapshot, if that is a local file. */
   public record Period(
       String clusterId,
       Instant from,
@@ -95,16 +91,14 @@ public final class EarlierRuns {
             .sorted(Comparator.comparing(Run::startedAt).reversed())
             .map(run -> run.reminder() + (withCommands ? run.commandText() : ""))
             .toList();
-    return reminders.size() <= MAX_SHOWN
-        ? reminders
-        : Stream.concat(
-                reminders.stream().limit(MAX_SHOWN),
-                Stream.of(
-                    "%s has %s from this period."
-                        .formatted(
-                            Printable.shellWord(stateDirectory.toString()),
-                            Amounts.count(reminders.size() - MAX_SHOWN, "earlier run"))))
-            .toList();
+    if (reminders.size() <= MAX_SHOWN) {
+      return reminders;
+    }
+    String more = Amounts.count(reminders.size() - MAX_SHOWN, "earlier run");
+    String summary =
+        "%s has %s from this period."
+            .formatted(Printable.shellWord(stateDirectory.toString()), more);
+    return Stream.concat(reminders.stream().limit(MAX_SHOWN), Stream.of(summary)).toList();
   }
 
   /** An undo that starts from a run's backup is already reverting it, and needs no reminder. */
@@ -122,7 +116,7 @@ public final class EarlierRuns {
     try (InputStream in = Files.newInputStream(file)) {
       String text = TextDecoder.decode(in.readNBytes(MAX_FILE_BYTES));
       Instant startedAt = Instant.parse(valueOf(RevertInstructions.STARTED_LABEL, text).orElse(""));
-      Matcher commandMatcher = REVERT_COMMAND_PATTERN.matcher(text);
+      Matcher command = REVERT_COMMAND_PATTERN.matcher(text);
       String reminder =
           "If your run at %s%s was the mistake, follow %s instead."
               .formatted(
@@ -132,11 +126,11 @@ public final class EarlierRuns {
                       .orElse(""),
                   Printable.shellWord(file.toString()));
       String commandText =
-          commandMatcher.find()
+          command.find()
               ? " To revert that run%s\n  %s"
                   .formatted(
-                      Printable.escapeLine(commandMatcher.group(1)),
-                      Printable.escapeLine(commandMatcher.group(2).strip()))
+                      Printable.escapeLine(command.group(1)),
+                      Printable.escapeLine(command.group(2).strip()))
               : "";
       return valueOf(RevertInstructions.CLUSTER_ID_LABEL, text)
           .map(id -> new Run(directory, id, startedAt, reminder, commandText));

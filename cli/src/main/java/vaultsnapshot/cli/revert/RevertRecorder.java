@@ -65,11 +65,7 @@ public final class RevertRecorder {
 
     record Taken(Path snapshot) implements Backup {}
 
-    /**
-     * A pause has taken its own backup, as it does even with {@code --no-backup}.
-     *
-     * @param restoreAdvice the advice to restore that backup as a last resort
-     */
+    /** A pause takes this even with {@code --no-backup}. Restoring it is the last resort. */
     record OfPause(Path snapshot, String restoreAdvice) implements Backup {}
   }
 
@@ -94,12 +90,7 @@ public final class RevertRecorder {
     }
   }
 
-  /**
-   * Prepares the backup for an approved plan.
-   *
-   * @param sourceMounts the mounts of the snapshot that the plan recovers from, if it was decrypted
-   * @param mayWriteFiles false with {@code --no-backup}
-   */
+  /** {@code sourceMounts} are those of the snapshot to recover from, if it was decrypted. */
   public RevertRecorder(
       CommandContext context,
       ClusterConnection cluster,
@@ -176,11 +167,7 @@ public final class RevertRecorder {
     return context.askYesOrNo("The plan changes %s. Apply without a backup?".formatted(address));
   }
 
-  /**
-   * Makes a pause's backup the first snapshot. Returns whether the instructions were saved.
-   *
-   * @param restoreAdvice the advice to restore that backup as a last resort
-   */
+  /** Makes a pause's backup the first snapshot. Returns whether the instructions were saved. */
   public boolean beginWithPauseBackup(Path backup, String restoreAdvice) {
     firstBackup = new Backup.OfPause(backup, restoreAdvice);
     return saveBeforeWrites();
@@ -311,18 +298,14 @@ public final class RevertRecorder {
             .formatted(quotePath(directory.path()), size);
   }
 
-  /**
-   * Takes the second snapshot, and returns the {@code undo} command, if the run needs one and has
-   * its files.
-   */
-  private Optional<RevertStep> finishBackup(
-      RevertSelection writtenSelection, boolean completedNormally) {
-    if (snapshotBeforeRun().isEmpty() || !writtenSelection.replacesData()) {
+  /** Takes the second snapshot, and returns the {@code undo}, if it is needed and possible. */
+  private Optional<RevertStep> finishBackup(RevertSelection written, boolean completedNormally) {
+    if (snapshotBeforeRun().isEmpty() || !written.replacesData()) {
       return Optional.empty();
     }
     try {
-      savePaths(writtenSelection);
-      RevertStep step = undoStep(writtenSelection, takeSecondSnapshot(completedNormally));
+      savePaths(written);
+      RevertStep step = undoStep(written, takeSecondSnapshot(completedNormally));
       runRecord.recordRevertCommand(
           step.commands().getFirst().strip(), files.getOrCreateDirectory().path());
       return Optional.of(step);
@@ -343,22 +326,22 @@ public final class RevertRecorder {
     return files.takeSnapshotAfterRun(completedNormally);
   }
 
-  private RevertStep undoStep(RevertSelection writtenSelection, Optional<Path> afterSnapshot)
+  private RevertStep undoStep(RevertSelection written, Optional<Path> afterSnapshot)
       throws IOException {
     CliCommand command =
-        writtenSelection.undoCommand(
+        written.undoCommand(
             snapshotBeforeRun().orElseThrow(),
             afterSnapshot,
             files.getOrCreateDirectory().pathFile());
     CommandRenderer renderer = report.suggestions().commandRenderer().withExplicitCluster();
     return new RevertStep(
-        writtenSelection.undoIntroduction(afterSnapshot.isPresent()),
+        written.undoIntroduction(afterSnapshot.isPresent()),
         List.of(renderer.render(command).orElseThrow()));
   }
 
-  private void savePaths(RevertSelection writtenSelection) throws IOException {
+  private void savePaths(RevertSelection written) throws IOException {
     RunDirectory directory = files.getOrCreateDirectory();
-    directory.write(directory.pathFile(), String.join("\n", writtenSelection.pathFileLines()));
+    directory.write(directory.pathFile(), String.join("\n", written.pathFileLines()));
   }
 
   /** Returns whether revert.txt was written. Otherwise, the terminal gets all of its commands. */

@@ -16,15 +16,11 @@ import vaultsnapshot.cli.cluster.StateDirectory;
 import vaultsnapshot.core.catalog.SnapshotName;
 import vaultsnapshot.recovery.restore.DiskSync;
 
-/**
- * The private directory that holds one run's snapshots, its list of paths, and how to revert it.
- */
+/** The private directory with one run's snapshots, its lists of paths, and how to revert it. */
 record RunDirectory(Path path) {
   static final String INSTRUCTIONS_FILE_NAME = "revert.txt";
 
-  /**
-   * The free space that a snapshot must leave, because the disk may also hold a Vault node's data.
-   */
+  /** A snapshot must leave this much free, because the disk may also hold a Vault node's data. */
   private static final long RESERVE_BYTES = 100_000_000;
 
   /** Creates a new run's directory in {@code parent}, which holds those of all runs. */
@@ -83,8 +79,11 @@ record RunDirectory(Path path) {
    */
   OutputStream openSnapshot(Path file) throws IOException {
     long availableBytes = Files.getFileStore(path).getUsableSpace() - RESERVE_BYTES;
-    return limitSize(
-        openPrivate(file), file.equals(beforeSnapshot()) ? availableBytes / 2 : availableBytes);
+    if (Files.notExists(file)) {
+      SafetyBackup.createPrivateFile(file);
+    }
+    long maxBytes = file.equals(beforeSnapshot()) ? availableBytes / 2 : availableBytes;
+    return limitSize(Files.newOutputStream(file), maxBytes);
   }
 
   static OutputStream limitSize(OutputStream file, long maxBytes) {
@@ -100,13 +99,6 @@ record RunDirectory(Path path) {
         out.write(bytes, offset, length);
       }
     };
-  }
-
-  private static OutputStream openPrivate(Path file) throws IOException {
-    if (Files.notExists(file)) {
-      SafetyBackup.createPrivateFile(file);
-    }
-    return Files.newOutputStream(file);
   }
 
   long sizeBytes() {

@@ -27,10 +27,7 @@ import vaultsnapshot.stack.AwsAccount;
 public final class ForeignSnapshotHints {
   private static final int MAX_SUGGESTED_HISTORIES = 5;
 
-  /**
-   * The options that a suggested command drops: it must ask before it writes from other snapshots,
-   * and can't name a stack.
-   */
+  /** A suggested command must ask before it writes from other snapshots, and can't name a stack. */
   private static final Set<String> DROPPED_FLAGS = Set.of("-y", "--yes");
 
   private static final Set<String> DROPPED_OPTIONS =
@@ -38,7 +35,6 @@ public final class ForeignSnapshotHints {
 
   private ForeignSnapshotHints() {}
 
-  /** Prints the hint after a command has found nothing in the cluster's snapshots. */
   public static void printHintIfAny(CommandContext context) throws InterruptedException {
     findHint(context).ifPresent(context::informOnce);
   }
@@ -55,7 +51,6 @@ public final class ForeignSnapshotHints {
     }
   }
 
-  /** Describes the other tools' snapshots under the cluster's own prefix. */
   static Optional<String> describeUnderClusterPrefix(
       CommandContext context, CatalogConnection connection) throws InterruptedException {
     List<String> keys = listOtherToolsSnapshots(connection).stream().map(S3Object::key).toList();
@@ -70,7 +65,6 @@ public final class ForeignSnapshotHints {
                     suggestedCommandLines(context, connection, keys)));
   }
 
-  /** Describes the folders outside the cluster's prefix that have other tools' snapshots. */
   static Optional<String> describeOutsideClusterPrefix(
       CommandContext context, CatalogConnection connection, BucketOverview overview) {
     String clusterPrefix = connection.settings().keyPrefix();
@@ -85,9 +79,7 @@ public final class ForeignSnapshotHints {
                 + suggestedCommandLines(context, connection, keys));
   }
 
-  /**
-   * Warns if another tool stored snapshots between the selected snapshot and the requested time.
-   */
+  /** Warns if another tool stored snapshots between the selected one and the requested time. */
   static void warnIfCloserSnapshotExists(
       CommandContext context,
       CatalogConnection connection,
@@ -130,47 +122,40 @@ public final class ForeignSnapshotHints {
     }
   }
 
-  /**
-   * Returns a command for each folder that holds these keys. Folders with the cluster's name come
-   * first.
-   */
+  /** Returns a command for each prefix of these keys. Those with the cluster's name come first. */
   private static String suggestedCommandLines(
       CommandContext context, CatalogConnection connection, List<String> keys) {
     String cluster = connection.settings().cluster();
-    List<HistoryAddress> historyAddresses =
+    List<HistoryAddress> addresses =
         keys.stream()
             .map(key -> HistoryAddress.ofHistoryContaining(connection.settings().s3Url(key)))
             .distinct()
             .sorted(
-                Comparator.comparing((HistoryAddress historyAddress) ->
-                        !("/" + historyAddress.s3Prefix()).contains("/" + cluster + "/"))
-                    .thenComparing(historyAddress -> !historyAddress.s3Prefix().contains(cluster))
+                Comparator.comparing((HistoryAddress address) ->
+                        !("/" + address.s3Prefix()).contains("/" + cluster + "/"))
+                    .thenComparing(address -> !address.s3Prefix().contains(cluster))
                     .thenComparing(HistoryAddress::folder))
             .toList();
     CommandRenderer renderer = CommandRenderer.withoutInheritedSettings(context.namespace());
-    return historyAddresses.stream()
+    return addresses.stream()
             .limit(MAX_SUGGESTED_HISTORIES)
-            .map(historyAddress -> renderer.line(argumentsWithHistory(context, historyAddress)))
+            .map(address -> renderer.line(argumentsWithHistory(context, address)))
             .collect(Collectors.joining())
-        + (historyAddresses.size() > MAX_SUGGESTED_HISTORIES
-            ? "\nThere are more such prefixes."
-            : "");
+        + (addresses.size() > MAX_SUGGESTED_HISTORIES ? "\nThere are more such prefixes." : "");
   }
 
   /** Adds {@code --history} to the typed command if it accepts that, or else to {@code list}. */
-  private static List<String> argumentsWithHistory(
-      CommandContext context, HistoryAddress historyAddress) {
-    List<String> typedArguments = context.historyOption().commandArguments();
-    int endOfOptions =
-        typedArguments.contains("--") ? typedArguments.indexOf("--") : typedArguments.size();
+  private static List<String> argumentsWithHistory(CommandContext context, HistoryAddress address) {
+    List<String> typed = context.historyOption().commandArguments();
+    int endOfOptions = typed.contains("--") ? typed.indexOf("--") : typed.size();
     List<String> words = new ArrayList<>();
     for (int i = 0; i < endOfOptions; i++) {
-      String name = typedArguments.get(i).replaceFirst("=.*", "");
+      String name = typed.get(i).replaceFirst("=.*", "");
       if (DROPPED_OPTIONS.contains(name)) {
-        boolean hasSeparateValue = name.equals(typedArguments.get(i));
+        boolean hasSeparateValue = name.equals(typed.get(i));
         i += hasSeparateValue ? 1 : 0;
       } else if (!DROPPED_FLAGS.contains(name)) {
-        words.add(typedArguments.get(i));
+        words.add(typed.get(i));
       }
     }
     boolean acceptsHistory =
@@ -178,24 +163,21 @@ public final class ForeignSnapshotHints {
             && CommandRenderer.inheritedBy(words.getFirst())
                 .contains(CommandRenderer.InheritedSetting.HISTORY);
     if (!acceptsHistory) {
-      words = new ArrayList<>(List.of("list"));
+      words.clear();
+      words.add("list");
     }
-    words.addAll(List.of(HistoryOption.OPTION, historyAddress.toOptionValue()));
+    words.addAll(List.of(HistoryOption.OPTION, address.toOptionValue()));
 
     // With --history, no stack is searched, so pass on this bucket's profile and Region.
-    Optional<AwsAccount> stackAccount = context.clusterChoice().accountOf(historyAddress.bucket());
+    Optional<AwsAccount> stackAccount = context.clusterChoice().accountOf(address.bucket());
     Optional<String> profile =
         context.aws().profileOption().or(() -> stackAccount.flatMap(AwsAccount::profile));
     Optional<String> region =
         context.aws().regionOption().or(() -> stackAccount.map(AwsAccount::region));
-    if (profile.isPresent()) {
-      words.addAll(List.of("--profile", profile.get()));
-    }
-    if (region.isPresent()) {
-      words.addAll(List.of("--region", region.get()));
-    }
+    profile.ifPresent(name -> words.addAll(List.of("--profile", name)));
+    region.ifPresent(name -> words.addAll(List.of("--region", name)));
     if (acceptsHistory) {
-      words.addAll(typedArguments.subList(endOfOptions, typedArguments.size()));
+      words.addAll(typed.subList(endOfOptions, typed.size()));
     }
     return words;
   }

@@ -13,10 +13,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
  * their local time.
  */
 public final class FutureTimeCheck {
-  /**
-   * How far in the future a time may be and still be accepted, because clocks differ and people
-   * round up.
-   */
+  /** A time may be slightly in the future, because clocks differ and people round up. */
   private static final Duration TOLERANCE = Duration.ofMinutes(5);
 
   /** A date is only in the future if it has begun in no time zone. */
@@ -24,23 +21,14 @@ public final class FutureTimeCheck {
 
   private FutureTimeCheck() {}
 
-  /**
-   * Fails if the start time of a comparison is in the future, because nothing can have changed
-   * since then.
-   *
-   * @param subject the start of the error message, such as the argument's name
-   */
-  public static void requireNotFuture(CommandContext context, String subject, String argument)
+  /** Rejects a comparison's start in the future, because nothing can have changed since then. */
+  public static void requireNotFuture(CommandContext context, String errorPrefix, String argument)
       throws InvalidInputException {
     if (isFuture(context, argument)) {
-      throw new InvalidInputException(subject, futureTimeMessage(context, argument));
+      throw new InvalidInputException(errorPrefix, futureTimeMessage(context, argument));
     }
   }
 
-  /**
-   * Rejects a future time if the command runs on a terminal. In a script, only prints a warning,
-   * and the command then uses the newest snapshot.
-   */
   static void rejectOrWarnIfFuture(CommandContext context, String argument)
       throws InvalidInputException {
     if (context.isInteractive()) {

@@ -12,10 +12,7 @@ import vaultsnapshot.recovery.snapshot.unseal.SnapshotUnsealer;
 import vaultsnapshot.recovery.snapshot.unseal.UnsealDialog;
 import vaultsnapshot.recovery.snapshot.unseal.UnsealNotice;
 
-/**
- * Prompts for the unseal, recovery or static seal keys that {@link SnapshotUnsealer} needs, and
- * prints its notices.
- */
+/** Prompts for the keys that {@link SnapshotUnsealer} needs, and prints its notices. */
 public record KeyDialog(CommandContext context) implements UnsealDialog {
 
   @Override
@@ -67,10 +64,7 @@ public record KeyDialog(CommandContext context) implements UnsealDialog {
     };
   }
 
-  /**
-   * Returns a sentence that says when the snapshot was uploaded to S3, or an empty string if that
-   * is unknown. An attacker can't choose the upload time, unlike the object's name and metadata.
-   */
+  /** An attacker can't choose the upload time, unlike the object's name and metadata. */
   private static String describeUploadTime(SealedSnapshot.Source source) {
     if (source.storedAt().isEmpty()) {
       return "";

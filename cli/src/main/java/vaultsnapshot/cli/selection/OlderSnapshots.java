@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import vaultsnapshot.cli.context.CommandContext;
+import vaultsnapshot.cli.selection.SnapshotHistory.Entry;
 import vaultsnapshot.core.text.Amounts;
 import vaultsnapshot.core.text.Printable;
 
@@ -13,17 +14,16 @@ import vaultsnapshot.core.text.Printable;
  * Searches older snapshots for data that a newer snapshot doesn't have. Reads them one by one
  * instead of bisecting, because the data may have existed only for a short time.
  *
- * @param startPosition the position in the history of the first snapshot to search
+ * @param startPosition the position of the first snapshot to search, where 0 is the newest
  */
 public record OlderSnapshots(CommandContext context, SnapshotHistory history, int startPosition) {
 
-  public List<SnapshotHistory.Entry> newestFirst() throws IOException, InterruptedException {
+  public List<Entry> newestFirst() throws IOException, InterruptedException {
     return history.newestFirst(startPosition, history.maxSnapshotsPerSearch());
   }
 
   /** Returns the first snapshot that a search leaves out because of its limit. */
-  public Optional<SnapshotHistory.Entry> firstBeyondLimit()
-      throws IOException, InterruptedException {
+  public Optional<Entry> firstBeyondLimit() throws IOException, InterruptedException {
     return history.get(startPosition + newestFirst().size());
   }
 
@@ -55,29 +55,27 @@ public record OlderSnapshots(CommandContext context, SnapshotHistory history, in
         .findFirst();
   }
 
-  /** Describes the number of snapshots and their total size, for a message. */
   public String describeCountAndSize() throws IOException, InterruptedException {
     return describeCountAndSizeAs("older snapshot");
   }
 
   public String describeCountAndSizeAs(String noun) throws IOException, InterruptedException {
-    List<SnapshotHistory.Entry> entries = newestFirst();
-    long bytes = entries.stream().mapToLong(SnapshotHistory.Entry::sizeBytes).sum();
+    List<Entry> entries = newestFirst();
+    long bytes = entries.stream().mapToLong(Entry::sizeBytes).sum();
     return "%s (%s)".formatted(Amounts.count(entries.size(), noun), Amounts.size(bytes));
   }
 
   /** Reads a snapshot, and returns whether the search can end. */
   @FunctionalInterface
   public interface Reader {
-    boolean visitAndShouldStop(SnapshotHistory.Entry entry)
-        throws IOException, InterruptedException;
+    boolean visitAndShouldStop(Entry entry) throws IOException, InterruptedException;
   }
 
   /** Reads the snapshots from newest to oldest, and tells the user which ones it skips. */
   public void search(Reader reader) throws IOException, InterruptedException {
-    List<SnapshotHistory.Entry> entries = newestFirst();
+    List<Entry> entries = newestFirst();
     for (int i = 0; i < entries.size(); i++) {
-      SnapshotHistory.Entry entry = entries.get(i);
+      Entry entry = entries.get(i);
       context.showStep("Searching snapshot %d of %d.".formatted(i + 1, entries.size()));
       Optional<String> unreadableReason = history.whyNotReadable(entry);
       if (unreadableReason.isPresent()) {

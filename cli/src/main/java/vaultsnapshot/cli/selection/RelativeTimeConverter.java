@@ -26,10 +26,7 @@ public record RelativeTimeConverter(InstantSource clock) implements ITypeConvert
     };
   }
 
-  /**
-   * Converts an age or a time of day to an absolute UTC time, unless a file has that name. Returns
-   * any other argument unchanged.
-   */
+  /** Makes an age or a time of day absolute, unless a file has that name. Other text stays. */
   @Override
   public String convert(String argument) {
     return TimeConverter.isRelative(argument) && SnapshotFile.findPath(argument).isEmpty()
@@ -37,11 +34,7 @@ public record RelativeTimeConverter(InstantSource clock) implements ITypeConvert
         : argument;
   }
 
-  /**
-   * Returns the bare time without a zone, such as 09:30, from which an argument was converted.
-   *
-   * @param typedArguments the command-line arguments
-   */
+  /** Returns the time without date or zone, such as 09:30, that the user typed for an argument. */
   static Optional<String> findBareTime(String convertedArgument, List<String> typedArguments) {
     Optional<Instant> time = TimeConverter.parseDateTime(convertedArgument);
     if (time.isEmpty() || typedArguments.contains(convertedArgument)) {

@@ -8,10 +8,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
 
 /** The errors for an argument that selects no snapshot, by what the user seems to have meant. */
 public final class SnapshotArgumentErrors {
-  /**
-   * A regex for text that looks like a date in any format, such as 22.11.2026 or 11/22/26. It
-   * doesn't match a snapshot label such as 2026-11-22-upgrade.
-   */
+  /** Matches any date, such as 22.11.2026 or 11/22/26, but no label such as 2026-11-22-upgrade. */
   private static final String DATE_LIKE_REGEX = "\\d{1,4}([./-])\\d{1,2}\\1\\d{1,4}+(?!-[a-z]).*";
 
   private SnapshotArgumentErrors() {}
@@ -46,7 +43,6 @@ public final class SnapshotArgumentErrors {
         configError.problems());
   }
 
-  /** Fails if the user has typed a path in Vault instead of a snapshot. */
   public static void requireNotVaultPath(CommandContext context, String snapshot)
       throws InvalidInputException {
     if (looksLikeVaultPath(snapshot)) {

@@ -32,11 +32,7 @@ public final class SnapshotDownloads implements AutoCloseable {
 
   private record Download(ExecutorService executor, Future<TemporarySnapshot> future) {}
 
-  /**
-   * Prepares the downloads, without starting any.
-   *
-   * @param series the snapshots, in the order in which the caller will probably fetch them
-   */
+  /** Takes the series in the order in which the caller will probably fetch it. Starts nothing. */
   public SnapshotDownloads(CommandContext context, SnapshotHistory history, List<Entry> series) {
     this.context = context;
     this.history = history;

@@ -10,16 +10,11 @@ import vaultsnapshot.core.errors.ExplainedException;
  * selected. The snapshot lacks the changes in that gap. Such gaps are common, because users know
  * when something happened, but not when snapshots were taken.
  *
- * @param snapshotTime when the selected snapshot was taken
  * @param nextSnapshot the first snapshot after the requested time, if one exists yet
  */
 public record SnapshotGap(
     Instant snapshotTime, Instant requestedTime, Optional<NextSnapshot> nextSnapshot) {
-  /**
-   * The first snapshot after the requested time.
-   *
-   * @param name the argument that selects the snapshot
-   */
+  /** {@code name} is the argument that selects the snapshot. */
   public record NextSnapshot(String name, Instant time) {}
 
   /**

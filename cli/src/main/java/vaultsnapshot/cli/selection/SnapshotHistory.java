@@ -57,12 +57,9 @@ public interface SnapshotHistory extends AutoCloseable {
     return false;
   }
 
-  /**
-   * Selects a snapshot for reading. The result shares this history's connection, so don't close it.
-   */
+  /** The result shares this history's connection, so don't close it. */
   SelectedSnapshot select(Entry entry) throws IOException, InterruptedException;
 
-  /** Returns the error message for when the history has no snapshot. */
   String noSnapshotMessage(CommandContext context) throws IOException, InterruptedException;
 
   /** Describes other tools' snapshots in the same place, for a command that has found nothing. */
@@ -71,7 +68,6 @@ public interface SnapshotHistory extends AutoCloseable {
     return Optional.empty();
   }
 
-  /** Returns the maximum number of snapshots that one search reads. */
   default int maxSnapshotsPerSearch() {
     return Integer.MAX_VALUE;
   }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
@@ -15,20 +16,14 @@ import vaultsnapshot.core.event.Labels;
 import vaultsnapshot.recovery.foreign.NonSnapshotFile;
 import vaultsnapshot.recovery.listing.NewestSnapshot;
 
-/**
- * Finds the snapshot that a command-line argument selects, such as a file, S3 key, label or time.
- */
+/** Finds the snapshot that an argument selects, such as a file, S3 key, label or time. */
 public final class SnapshotSelector {
-  /** The help text for an argument that selects a snapshot. */
   public static final String ARGUMENT_HELP =
       "Use 'newest', a file, a label, or an S3 key from 'list'. A UTC date or time (2026-11-22T14:00Z) or an age (2h) selects the last snapshot up to then.";
 
   public static final String NEWEST = "newest";
 
-  /**
-   * What happens if a file in a history can't be read, but may match a time better than the
-   * selected snapshot.
-   */
+  /** What happens if an unreadable file may match a time better than the selected snapshot. */
   public enum OnUnreadableMatch {
     WARN,
     /** For commands that would revert too much, or report another snapshot as verified. */
@@ -37,19 +32,16 @@ public final class SnapshotSelector {
 
   private SnapshotSelector() {}
 
-  /**
-   * Returns the snapshot that {@code argument} selects, and fails if it selects a file that isn't a
-   * plain Raft snapshot. The caller closes the result.
-   */
+  /** Fails if the selected file isn't a plain Raft snapshot. The caller closes the result. */
   public static SelectedSnapshot select(CommandContext context, String argument)
       throws IOException, InterruptedException {
     return select(context, argument, OnUnreadableMatch.WARN);
   }
 
   public static SelectedSnapshot select(
-      CommandContext context, String argument, OnUnreadableMatch onUnreadableMatch)
+      CommandContext context, String argument, OnUnreadableMatch onUnreadable)
       throws IOException, InterruptedException {
-    SelectedSnapshot selected = selectWithoutFormatCheck(context, argument, onUnreadableMatch);
+    SelectedSnapshot selected = selectWithoutFormatCheck(context, argument, onUnreadable);
     try {
       requireRaftArchive(context, selected);
       showLocalTimeIfAmbiguous(context, argument, selected);
@@ -60,10 +52,7 @@ public final class SnapshotSelector {
     }
   }
 
-  /**
-   * Shows the selected snapshot's local time, in case the user didn't realize that the argument is
-   * UTC.
-   */
+  /** Shows the snapshot's local time, in case the user didn't realize that the argument is UTC. */
   private static void showLocalTimeIfAmbiguous(
       CommandContext context, String argument, SelectedSnapshot selected)
       throws InterruptedException {
@@ -72,19 +61,15 @@ public final class SnapshotSelector {
             ? Optional.of(argument)
             : RelativeTimeConverter.findBareTime(
                 argument, context.historyOption().commandArguments());
-    if (zonelessTime.isPresent()) {
-      selected
-          .takenAt()
-          .map(time -> time.atZone(context.zone()))
-          .filter(localTime -> !localTime.getOffset().equals(ZoneOffset.UTC))
-          .ifPresent(localTime ->
-              context.inform(
-                  ("%s is interpreted as UTC. The selected snapshot is from %s, which is %s"
-                          + " in your local time.")
-                      .formatted(
-                          zonelessTime.get(),
-                          localTime.toInstant(),
-                          localTime.toOffsetDateTime())));
+    if (zonelessTime.isEmpty()) {
+      return;
+    }
+    Optional<ZonedDateTime> local = selected.takenAt().map(time -> time.atZone(context.zone()));
+    if (local.isPresent() && !local.get().getOffset().equals(ZoneOffset.UTC)) {
+      context.inform(
+          "%s is interpreted as UTC. The selected snapshot is from %s, which is %s in your local time."
+              .formatted(
+                  zonelessTime.get(), local.get().toInstant(), local.get().toOffsetDateTime()));
     }
   }
 
@@ -112,17 +97,14 @@ public final class SnapshotSelector {
     }
   }
 
-  /**
-   * Returns the snapshot that {@code argument} selects. Unlike {@link #select}, doesn't check that
-   * the file is a plain Raft snapshot.
-   */
+  /** Unlike {@link #select}, this doesn't check that the file is a plain Raft snapshot. */
   public static SelectedSnapshot selectWithoutFormatCheck(CommandContext context, String argument)
       throws IOException, InterruptedException {
     return selectWithoutFormatCheck(context, argument, OnUnreadableMatch.WARN);
   }
 
   private static SelectedSnapshot selectWithoutFormatCheck(
-      CommandContext context, String argument, OnUnreadableMatch onUnreadableMatch)
+      CommandContext context, String argument, OnUnreadableMatch onUnreadable)
       throws IOException, InterruptedException {
     Optional<Path> file = SnapshotFile.findPath(argument);
     if (file.isPresent() || CatalogConnection.isS3Uri(argument)) {
@@ -134,7 +116,7 @@ public final class SnapshotSelector {
       }
     } else if (context.historyOption().address().isPresent()) {
       return selectFromHistory(
-          context, ExternalHistory.of(context).orElseThrow(), argument, onUnreadableMatch);
+          context, ExternalHistory.of(context).orElseThrow(), argument, onUnreadable);
     }
     if (file.isPresent()) {
       return SnapshotFile.select(file.get());
@@ -150,7 +132,7 @@ public final class SnapshotSelector {
       CommandContext context,
       ExternalHistory history,
       String argument,
-      OnUnreadableMatch onUnreadableMatch)
+      OnUnreadableMatch onUnreadable)
       throws IOException, InterruptedException {
     Optional<Instant> cutoff = parseCutoff(argument);
     if (cutoff.isEmpty()) {
@@ -158,18 +140,14 @@ public final class SnapshotSelector {
     }
     FutureTimeCheck.rejectOrWarnIfFuture(context, argument);
     return new ExternalSnapshotSelector(context, history)
-        .selectNewestUpTo(cutoff.get(), onUnreadableMatch);
+        .selectNewestUpTo(cutoff.get(), onUnreadable);
   }
 
-  /**
-   * Returns whether an argument selects a snapshot by a time or as "newest", rather than by file,
-   * S3 key or label.
-   */
+  /** Returns true for a time or "newest", and false for a file, S3 key or label. */
   public static boolean selectsByTime(String argument) {
     return SnapshotFile.findPath(argument).isEmpty() && parseCutoff(argument).isPresent();
   }
 
-  /** Returns the name of the snapshot in {@code connection} that {@code argument} selects. */
   public static SnapshotName resolveName(
       CommandContext context, CatalogConnection connection, String argument)
       throws IOException, InterruptedException {
@@ -231,10 +209,7 @@ public final class SnapshotSelector {
     return matches.getFirst();
   }
 
-  /**
-   * Returns the cutoff time if {@code argument} is 'newest', a date or a time. Returns nothing if
-   * it names a specific snapshot.
-   */
+  /** Parses a date, a time, or 'newest' as {@code Instant.MAX}. Other text gives nothing. */
   public static Optional<Instant> parseCutoff(String argument) {
     return argument.equals(NEWEST) || argument.equals("latest")
         ? Optional.of(Instant.MAX)

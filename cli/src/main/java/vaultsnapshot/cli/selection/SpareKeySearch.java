@@ -21,18 +21,14 @@ import vaultsnapshot.recovery.snapshot.unseal.SpareKeySource;
 /**
  * Finds the spare keys that a command can use to decrypt a snapshot without KMS.
  *
- * @param givenKey the spare key from {@code --spare-key}, which is used instead of the spare keys
- *     in the S3 bucket
+ * @param givenKey the key from {@code --spare-key}, which replaces those in the S3 bucket
  */
 record SpareKeySearch(CommandContext context, Optional<SpareKey> givenKey)
     implements SpareKeySource {
   private static final String SPARE_KEY_FILE_ADVICE =
       "If you saved a file with 'vault-snapshot spare-key' while KMS still worked, add --spare-key FILE. That file and your recovery keys can decrypt the snapshot without KMS.";
 
-  /**
-   * Creates the search. Reads the {@code --spare-key} file immediately, so that a wrong file is
-   * reported before any download.
-   */
+  /** Reads the file immediately, so that a wrong one is reported before any download. */
   static SpareKeySearch of(CommandContext context, Optional<Path> file)
       throws InvalidInputException {
     return new SpareKeySearch(
@@ -79,9 +75,9 @@ record SpareKeySearch(CommandContext context, Optional<SpareKey> givenKey)
 
   private FoundSpareKeys findInBucket(Task<CatalogConnection> connectTask)
       throws IOException, InterruptedException {
-    try (CatalogConnection catalogConnection = connectTask.run()) {
-      SpareKeyStore keyStore = new SpareKeyStore(catalogConnection.catalog().bucket());
-      String location = catalogConnection.settings().s3Url(keyStore.prefix());
+    try (CatalogConnection connection = connectTask.run()) {
+      SpareKeyStore keyStore = new SpareKeyStore(connection.catalog().bucket());
+      String location = connection.settings().s3Url(keyStore.prefix());
       return new FoundSpareKeys(
           readAll(keyStore),
           "There is no spare key in %s. %s".formatted(location, SPARE_KEY_FILE_ADVICE));

@@ -15,11 +15,8 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/**
- * Parses a UTC date or time, or an age such as {@code 2h}. A date means the beginning of the day.
- */
+/** Parses a UTC date or time, or an age such as {@code 2h}. A date means the day's start. */
 public record TimeConverter(InstantSource clock) implements ITypeConverter<Instant> {
-  /** The accepted formats, for option help. */
   public static final String FORMATS_HELP =
       "30m, 12h, 90d, 2w, or a UTC date or time such as 09:13 (today), 2026-11-22 or 2026-11-22T02:00Z.";
 
@@ -35,9 +32,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
 
   private static final int DATE_LENGTH = "2026-11-22".length();
 
-  /**
-   * The ISO 8601 format for a date with a time. Seconds are optional, and the default zone is UTC.
-   */
+  /** Seconds are optional, and the default zone is UTC. */
   private static final DateTimeFormatter DATE_TIME_FORMAT =
       DateTimeFormatter.ISO_DATE_TIME.withZone(ZoneOffset.UTC);
 
@@ -55,10 +50,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
     }
   }
 
-  /**
-   * Parses a date with a time, in whole seconds. Returns nothing for any other text, including a
-   * date without a time.
-   */
+  /** Parses a date with a time, in whole seconds. Returns nothing for a date alone. */
   public static Optional<Instant> parseDateTime(String text) {
     if (text.length() == DATE_LENGTH) {
       return Optional.empty();
@@ -81,7 +73,6 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
     return BARE_TIME.matcher(text).matches();
   }
 
-  /** Returns whether a text is a date without a time. */
   static boolean isDate(String text) {
     return text.length() == DATE_LENGTH && parseUpperBound(text).isPresent();
   }
@@ -111,7 +102,6 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
     return clock.instant().truncatedTo(ChronoUnit.SECONDS).minus(age.get());
   }
 
-  /** Parses an age such as {@code 2h}. Returns nothing for any other text. */
   public static Optional<Duration> parseAge(String text) {
     Matcher ageMatcher = AGE.matcher(text);
     if (!ageMatcher.matches()) {
@@ -127,10 +117,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
     return Optional.of(unit.multipliedBy(Long.parseLong(ageMatcher.group(1))));
   }
 
-  /**
-   * Parses a time of day as today in UTC. A future time is rejected, because the user could have
-   * meant either yesterday or another time zone.
-   */
+  /** Rejects a future time, because the user could mean either yesterday or another time zone. */
   private Instant parseAsToday(String text) {
     OffsetDateTime now = clock.instant().atOffset(ZoneOffset.UTC);
     Instant time = parseAbsolute(joinDateAndTime(now.toLocalDate().toString(), text));

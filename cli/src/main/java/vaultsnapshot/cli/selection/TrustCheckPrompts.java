@@ -24,11 +24,7 @@ import vaultsnapshot.recovery.trust.TrustCheckDialog;
  */
 public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose, boolean mayAsk)
     implements TrustCheckDialog {
-  /**
-   * Returns the gate through which the command opens its snapshots. The caller closes it.
-   *
-   * @param spareKeyFile the spare key file to use instead of the spare keys in the S3 bucket
-   */
+  /** Returns the gate through which the command opens its snapshots. The caller closes it. */
   public SnapshotGate createGate(Optional<Path> spareKeyFile) throws InvalidInputException {
     return new SnapshotGate(
         purpose,
@@ -79,6 +75,7 @@ public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose,
     }
   }
 
+  /** Another seal key is the only finding about which {@code restore} asks. */
   private void confirmOtherSealKey(String location, String question)
       throws IOException, InterruptedException {
     if (!context.isInteractive()) {

@@ -21,16 +21,15 @@ public final class UnquotedTimes {
 
   private UnquotedTimes() {}
 
-  /** Returns the message that refuses a line with a split time. */
   public static Optional<String> findRefusalMessage(RawCommandLine line, CommandContext context) {
-    OptionalInt secondHalfIndex = findSecondHalf(line);
-    if (secondHalfIndex.isEmpty()) {
+    OptionalInt secondHalf = findSecondHalf(line);
+    if (secondHalf.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
         "The space before %s splits a time into two arguments. Type it as one word.%s"
             .formatted(
-                line.quotedWord(secondHalfIndex.getAsInt()),
+                line.quotedWord(secondHalf.getAsInt()),
                 joinAll(line).probablyMeantAdvice(context)));
   }
 
@@ -55,11 +54,11 @@ public final class UnquotedTimes {
 
   /** Returns the line with each time in one word. */
   public static RawCommandLine joinAll(RawCommandLine line) {
-    OptionalInt secondHalfIndex = findSecondHalf(line);
-    if (secondHalfIndex.isEmpty()) {
+    OptionalInt secondHalf = findSecondHalf(line);
+    if (secondHalf.isEmpty()) {
       return line;
     }
-    int index = secondHalfIndex.getAsInt();
+    int index = secondHalf.getAsInt();
     return joinAll(line.replace(index - 1, index, joinAt(line, index).orElseThrow()));
   }
 

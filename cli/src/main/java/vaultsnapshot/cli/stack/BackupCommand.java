@@ -61,10 +61,7 @@ public final class BackupCommand implements Callable<Integer> {
         : stackOptions.findByClusterName(context).stack();
   }
 
-  /**
-   * Runs a new stack's first backup audit. A failed audit doesn't change the exit code, because a
-   * script would then repeat a backup that has succeeded.
-   */
+  /** A failed audit doesn't fail the command, or a script would repeat a successful backup. */
   private void runFirstAudit(BackupInvoker invoker) {
     context.inform(
         "The stack is new. Checking the newest snapshot's age and running the first backup audit, which verifies the stored snapshots.");

@@ -73,14 +73,11 @@ public final class CheckCommand implements Callable<Integer> {
   private static String toJson(Report report, ClusterStatus status, boolean passed) {
     List<JsonObject> checks =
         report.findings().stream()
-            .map(stackFinding ->
+            .map(finding ->
                 Json.of(
-                    "check",
-                    stackFinding.check(),
-                    "result",
-                    RecordJson.jsonName(stackFinding.result()),
-                    "finding",
-                    stackFinding.text()))
+                    "check", finding.check(),
+                    "result", RecordJson.jsonName(finding.result()),
+                    "finding", finding.text()))
             .toList();
     return RecordJson.format(
             Json.of("passed", passed, "checks", checks, "status", StatusTexts.json(status)))
@@ -101,8 +98,7 @@ public final class CheckCommand implements Callable<Integer> {
     boolean hasNotes =
         !status.isHealthy()
             || !status.notes().isEmpty()
-            || report.findings().stream()
-                .anyMatch(stackFinding -> stackFinding.result() == Result.NOTE);
+            || report.findings().stream().anyMatch(finding -> finding.result() == Result.NOTE);
     if (!passed) {
       context.printFailure("Fix the problems above, and run this command again.");
     } else {

@@ -23,10 +23,7 @@ import vaultsnapshot.stack.status.HealthHistory;
 import vaultsnapshot.stack.status.HealthHistory.Day;
 import vaultsnapshot.stack.status.HealthHistory.Result;
 
-/**
- * Formats the output of {@code status --since}: a calendar of daily results and the gaps in the
- * backups, as text or JSON.
- */
+/** Formats {@code status --since}: a calendar of daily results, and the gaps in the backups. */
 final class HealthHistoryTexts {
   private static final String DAY_NUMBERS = "1   5    10   15   20   25   30";
   private static final String LEGEND =

@@ -8,9 +8,7 @@ import vaultsnapshot.core.errors.InvalidInputException;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.stack.samconfig.SamEnvironment;
 
-/**
- * The options that choose a stack in samconfig.toml. They have the same names as in the SAM CLI.
- */
+/** The options that choose a stack in samconfig.toml, named as in the SAM CLI. */
 final class SamOptions {
   private static final Path DEFAULT_FILE = Path.of("samconfig.toml");
 
@@ -40,10 +38,7 @@ final class SamOptions {
         : file;
   }
 
-  /**
-   * Returns the command-line options that make a suggested command use the same stack, each with a
-   * leading space.
-   */
+  /** Returns the options that make a command use the same stack, each with a leading space. */
   static String optionsToSuggest(CommandContext context, SamEnvironment environment) {
     String options = "";
     if (!environment.file().equals(DEFAULT_FILE)) {

@@ -24,12 +24,7 @@ final class StackOptions {
       description = "Use this stack in AWS_REGION, without samconfig.toml.")
   private Optional<String> stackName = Optional.empty();
 
-  /**
-   * The stack that the options selected.
-   *
-   * @param environment the stack's environment in samconfig.toml, if the stack was found through
-   *     that file
-   */
+  /** A stack, with its environment in samconfig.toml if it was found through that file. */
   record ChosenStack(BackupStack stack, Optional<SamEnvironment> environment) {}
 
   boolean namesAStack() {
@@ -106,9 +101,7 @@ final class StackOptions {
     return new ChosenStack(finder.find(cluster), finder.environmentOf(cluster));
   }
 
-  /**
-   * Returns a command to suggest for this stack, which may be one of several that the run covers.
-   */
+  /** Returns a command for this stack, which may be one of several that the run covers. */
   static String suggestedCommand(String command, BackupStack stack) {
     return CommandRenderer.withoutInheritedSettings().inline(command, "--cluster", stack.cluster())
         + stack.account().profileChoice().optionsToSuggest();

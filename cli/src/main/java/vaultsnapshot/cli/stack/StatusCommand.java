@@ -166,8 +166,7 @@ public final class StatusCommand implements Callable<Integer> {
   private LocalDate requireValidFirstDay(Instant start) throws InvalidInputException {
     LocalDate today = LocalDate.ofInstant(context.clock().instant(), ZoneOffset.UTC);
     LocalDate firstDay = LocalDate.ofInstant(start, ZoneOffset.UTC);
-    // Allow one day less than CloudWatch keeps, because it has already deleted part of the oldest
-    // day's metrics.
+    // CloudWatch has already deleted part of the oldest day's metrics.
     int maxDays = ClusterMetrics.HOURLY_RETENTION_DAYS - 1;
     if (firstDay.isAfter(today) || firstDay.isBefore(today.minusDays(maxDays))) {
       throw new InvalidInputException(

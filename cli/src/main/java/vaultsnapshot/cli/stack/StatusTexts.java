@@ -81,10 +81,7 @@ final class StatusTexts {
     return lines;
   }
 
-  /**
-   * Returns the cluster's name for display. Adds the stack and Region if two stacks have the same
-   * ClusterName.
-   */
+  /** Adds the stack and Region if two stacks have the same ClusterName. */
   private static String clusterTitle(ClusterStatus status, List<ClusterStatus> all) {
     long sameNameCount =
         all.stream().filter(other -> other.cluster().equals(status.cluster())).count();
@@ -138,11 +135,8 @@ final class StatusTexts {
 
   private static JsonObject json(Health health) {
     return Json.of(
-        "state",
-        health.state(),
-        "time",
-        health.time().map(Instant::toString),
-        "error",
-        health.error().map(RecordJson::toObject));
+        "state", health.state(),
+        "time", health.time().map(Instant::toString),
+        "error", health.error().map(RecordJson::toObject));
   }
 }

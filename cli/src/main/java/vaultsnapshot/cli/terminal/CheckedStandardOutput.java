@@ -7,10 +7,7 @@ import java.io.OutputStream;
 import java.util.Optional;
 import vaultsnapshot.core.errors.Failures;
 
-/**
- * Standard output that remembers why a write failed. A {@code PrintStream} alone would hide the
- * reason.
- */
+/** Standard output that remembers why a write failed, which a {@code PrintStream} would hide. */
 public final class CheckedStandardOutput extends OutputStream {
   private final OutputStream out = new FileOutputStream(FileDescriptor.out);
   private volatile Optional<String> failureReason = Optional.empty();
