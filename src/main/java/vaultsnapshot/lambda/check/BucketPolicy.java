@@ -20,7 +20,7 @@ import vaultsnapshot.core.text.Json;
  *
  * <p>A resource is an ARN without partition, such as {@code s3:::bucket/key}.
  */
-record BucketPolicy(List<JsonObject> denials, boolean unknownConditionsHold) {
+final class BucketPolicy {
   // IAM ignores the case of condition keys, so they are all in lower case here.
   private static final String SECURE_TRANSPORT_KEY = "aws:securetransport";
   private static final String IF_NONE_MATCH_KEY = "s3:if-none-match";
@@ -38,6 +38,14 @@ record BucketPolicy(List<JsonObject> denials, boolean unknownConditionsHold) {
   /** The known condition keys of a user's request with TLS. It has no If-None-Match header. */
   private static final Map<String, String> TLS_REQUEST_CONTEXT =
       Map.of(SECURE_TRANSPORT_KEY, "true", IS_AWS_SERVICE_KEY, "false");
+
+  private final List<JsonObject> denials;
+  private final boolean unknownConditionsHold;
+
+  private BucketPolicy(List<JsonObject> denials, boolean unknownConditionsHold) {
+    this.denials = denials;
+    this.unknownConditionsHold = unknownConditionsHold;
+  }
 
   /** One test in a statement's condition. The statement applies only if all its tests hold. */
   private record Condition(String operator, String key, List<String> values) {
