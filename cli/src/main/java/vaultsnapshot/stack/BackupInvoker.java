@@ -15,11 +15,9 @@ import vaultsnapshot.stack.DeployedFunction.Response;
  * Takes a backup by invoking a stack's backup function.
  *
  * @param listCommand the command with which the user can list the snapshots
- * @param onProgress receives a message for the user if Lambda must first reactivate an idle
- *     function
+ * @param onProgress receives a message if Lambda must first reactivate an idle function
  */
 public record BackupInvoker(BackupStack stack, String listCommand, Consumer<String> onProgress) {
-  /** Takes one backup, and returns its receipt. */
   public Receipt takeBackup(String label) throws ExplainedException, InterruptedException {
     Response response;
     try {
@@ -56,28 +54,22 @@ public record BackupInvoker(BackupStack stack, String listCommand, Consumer<Stri
   }
 
   /**
-   * Returns whether to run the backup audit right after this backup, because the stack's alarms may
-   * still be waiting for its first result. That is the case if the daily audit may not have run
-   * yet, or if there was no snapshot for it to check until now.
+   * Returns whether the stack's alarms may still be waiting for the first backup audit: the daily
+   * audit may not have run yet, or had no snapshot to check until now.
    */
   public boolean needsFirstAudit(Receipt receipt, Instant now) {
     return receipt.previousKey().isEmpty() || stack.isInFirstDay(now);
   }
 
-  /**
-   * Invokes the audit function to run the age check and the backup audit, which publish the metrics
-   * for the alarms. Returns the problems that the audit found.
-   */
+  /** Runs the age check and the audit, which feed the alarms. Returns the audit's problems. */
   public List<String> runAudit() throws ExplainedException, InterruptedException {
     DeployedFunction function =
         new DeployedFunction(stack, stack.readAuditFunctionName(), onProgress);
     invokeAuditAction(function, "age");
     List<String> problems = new ArrayList<>();
     for (JsonObject problem : Json.objects(invokeAuditAction(function, "audit"), "problems")) {
-      problems.add(
-          Json.text(problem, "subject").orElse("")
-              + ": "
-              + Json.text(problem, "message").orElse(""));
+      String subject = Json.text(problem, "subject").orElse("");
+      problems.add(subject + ": " + Json.text(problem, "message").orElse(""));
     }
     return problems;
   }

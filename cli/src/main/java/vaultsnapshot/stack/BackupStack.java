@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import software.amazon.awssdk.services.cloudformation.CloudFormationClient;
+import software.amazon.awssdk.services.cloudformation.model.Parameter;
 import software.amazon.awssdk.services.cloudformation.model.Stack;
 import software.amazon.awssdk.services.cloudformation.model.StackResource;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -38,8 +39,7 @@ public record BackupStack(
           account.call(
               CloudFormationClient.builder(),
               "cloudformation:DescribeStacks",
-              cloudFormation ->
-                  cloudFormation.describeStacks(request -> request.stackName(name)).stacks());
+              client -> client.describeStacks(request -> request.stackName(name)).stacks());
       return found.stream()
           .map(stack -> of(account, stack))
           .filter(BackupStack::exists)
@@ -53,10 +53,6 @@ public record BackupStack(
     }
   }
 
-  /**
-   * Returns the stack with this name. Fails if the stack doesn't exist or has no usable backup
-   * function.
-   */
   public static BackupStack require(AwsAccount account, String name) throws ExplainedException {
     Optional<BackupStack> stack = find(account, name);
     if (stack.isEmpty()) {
@@ -80,7 +76,7 @@ public record BackupStack(
         account.call(
             CloudFormationClient.builder(),
             "cloudformation:DescribeStacks and cloudformation:ListStacks",
-            cloudFormation -> cloudFormation.describeStacksPaginator().stacks().stream().toList());
+            client -> client.describeStacksPaginator().stacks().stream().toList());
     return all.stream()
         .map(stack -> of(account, stack))
         .filter(stack -> stack.usesOurTemplate() && stack.exists())
@@ -89,11 +85,9 @@ public record BackupStack(
 
   private static BackupStack of(AwsAccount account, Stack stack) {
     Map<String, String> parameters = new HashMap<>();
-    stack
-        .parameters()
-        .forEach(entry ->
-            parameters.put(
-                entry.parameterKey(), Objects.requireNonNullElse(entry.parameterValue(), "")));
+    for (Parameter entry : stack.parameters()) {
+      parameters.put(entry.parameterKey(), Objects.requireNonNullElse(entry.parameterValue(), ""));
+    }
     Map<String, String> outputs = new HashMap<>();
     stack.outputs().forEach(entry -> outputs.put(entry.outputKey(), entry.outputValue()));
     return new BackupStack(
@@ -107,11 +101,7 @@ public record BackupStack(
         outputs);
   }
 
-  /**
-   * Returns whether the stack was deployed from this project's template. It is recognized by
-   * parameters that all template versions have, because the template's description differs between
-   * versions.
-   */
+  /** Tests parameters that all template versions have, because their descriptions differ. */
   private boolean usesOurTemplate() {
     return parameters
         .keySet()
@@ -158,17 +148,14 @@ public record BackupStack(
   }
 
   private String missingFunctionAdvice() {
-    // Don't advise waiting in REVIEW_IN_PROGRESS, which lasts until a person confirms the first
-    // deployment.
+    // REVIEW_IN_PROGRESS lasts until a person confirms the first deployment, so waiting won't help.
     if (state.endsWith("_IN_PROGRESS") && !state.equals("REVIEW_IN_PROGRESS")) {
       return "Wait until CloudFormation has finished.";
     }
     return state.equals("DELETE_FAILED") ? "Delete the stack again." : "Deploy the stack again.";
   }
 
-  /**
-   * Returns the way out of a failed rollback, which blocks updates but may leave backups working.
-   */
+  /** Returns how to fix a failed rollback, which blocks updates but may leave backups working. */
   public Optional<String> rollbackAdvice() {
     if (!state.equals("UPDATE_ROLLBACK_FAILED")) {
       return Optional.empty();
@@ -182,10 +169,7 @@ public record BackupStack(
     return parameter("ClusterName");
   }
 
-  /**
-   * Returns whether another stack publishes the same metrics. Metrics belong to an account and a
-   * Region, and their only dimension is the cluster's name.
-   */
+  /** Metrics belong to an account and a Region, and their only dimension is the cluster name. */
   public boolean sharesMetricsWith(BackupStack other) {
     return !id.equals(other.id)
         && !other.backupFunctionName().isEmpty()
@@ -208,17 +192,14 @@ public record BackupStack(
         .filter(key -> key.startsWith("arn:"));
   }
 
-  /** Returns the name of the function that takes backups. */
   public String backupFunctionName() {
     return outputs.getOrDefault("SnapshotFunction", "");
   }
 
-  /** Returns the name of the function that checks the stored snapshots. */
   public String readAuditFunctionName() throws ExplainedException {
     return readResourceId("AWS::Lambda::Function", "AuditFunction");
   }
 
-  /** Returns the ARN of the SNS topic that gets the alarms. */
   public String readAlarmTopicArn() throws ExplainedException {
     String configuredArn = parameter("AlarmTopicArn");
     return configuredArn.isEmpty()
@@ -234,23 +215,18 @@ public record BackupStack(
     return parameters.getOrDefault(parameter, TemplateDefaults.defaultValue(parameter));
   }
 
-  /**
-   * Returns whether the stack schedules its own backups. If not, an external scheduler must start
-   * them.
-   */
+  /** Without a schedule, an external scheduler must start the backups. */
   public boolean hasSchedule() {
     return !parameter("Schedule").equals("none");
   }
 
-  /** Returns how long Lambda lets each function run. */
   Duration functionTimeout() {
     return Duration.ofMinutes(Long.parseLong(parameter("TimeoutMinutes")));
   }
 
   /**
-   * Returns how old the newest scheduled snapshot may be before TooOldAlarm fires. This is
-   * MaxAgeHours plus the function's timeout, because a backup can run that long before its snapshot
-   * appears.
+   * Returns the age at which TooOldAlarm fires. It includes the function's timeout, because a
+   * backup can run that long before its snapshot appears.
    */
   public Duration maxSnapshotAge() {
     double hours = Double.parseDouble(parameter("MaxAgeHours"));
@@ -268,10 +244,7 @@ public record BackupStack(
     return createdAt.plus(maxSnapshotAge()).isAfter(now);
   }
 
-  /**
-   * Returns whether the stack is less than a day old, so that the daily backup audit may not have
-   * run yet.
-   */
+  /** In the stack's first day, the daily backup audit may not have run yet. */
   public boolean isInFirstDay(Instant now) {
     return createdAt.plus(Duration.ofDays(1)).isAfter(now);
   }
@@ -282,10 +255,8 @@ public record BackupStack(
         account.call(
             CloudFormationClient.builder(),
             "cloudformation:DescribeStackResources",
-            cloudFormation ->
-                cloudFormation
-                    .describeStackResources(request -> request.stackName(name))
-                    .stackResources());
+            client ->
+                client.describeStackResources(request -> request.stackName(name)).stackResources());
     Map<String, String> physicalIds = new TreeMap<>();
     for (StackResource resource : all) {
       if (resource.resourceType().equals(type) && resource.physicalResourceId() != null) {
@@ -295,9 +266,6 @@ public record BackupStack(
     return physicalIds;
   }
 
-  /**
-   * Returns the physical ID of one of the stack's resources. Fails if the stack doesn't have it.
-   */
   public String readResourceId(String type, String logicalId) throws ExplainedException {
     String found = readResourceIds(type).get(logicalId);
     if (found == null) {

@@ -32,24 +32,17 @@ record Cron(
   private static final List<String> WEEKDAYS =
       List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT");
 
-  /**
-   * Matches one comma-separated part of a cron field: a value or a range, optionally with a step,
-   * as in {@code 8-18/2}.
-   */
+  /** Matches a value or a range, optionally with a step, as in {@code 8-18/2}. */
   private static final Pattern RANGE_WITH_STEP =
       Pattern.compile("(\\w+)(?:-(\\w+))?(?:/([1-9]\\d?))?");
 
   /**
-   * The first day of the two years that are simulated to find the longest interval between runs.
-   * The choice is arbitrary, because any two years contain every interval, except those around a
-   * leap day.
+   * Starts the two years that are simulated to find the longest interval. Any two years will do:
+   * they contain every interval, except those around a leap day.
    */
   private static final LocalDate FIRST_DAY = LocalDate.of(2027, 1, 1);
 
-  /**
-   * Parses an expression. Returns empty if it restricts the year, or uses days such as "the last
-   * Friday" (L, W and #).
-   */
+  /** Returns empty if the expression restricts the year, or uses L, W or # for its days. */
   static Optional<Cron> parse(String text) {
     List<String> fields = List.of(text.toUpperCase(Locale.ROOT).split(" ", -1));
     if (fields.size() != 6 || !fields.get(5).equals("*")) {
@@ -95,10 +88,7 @@ record Cron(
     return names.contains(text) ? names.indexOf(text) + 1 : Integer.parseInt(text);
   }
 
-  /**
-   * Returns the longest time between two consecutive runs, or empty if the expression matches fewer
-   * than two times in two years.
-   */
+  /** Returns empty if the expression matches fewer than two times in two years. */
   Optional<Duration> longestInterval() {
     List<Instant> runs = new ArrayList<>();
     for (LocalDate day : FIRST_DAY.datesUntil(FIRST_DAY.plusYears(2)).toList()) {

@@ -5,10 +5,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.services.lambda.LambdaClient;
+import software.amazon.awssdk.services.lambda.LambdaClientBuilder;
 import software.amazon.awssdk.services.lambda.model.InvokeResponse;
 import software.amazon.awssdk.services.lambda.model.ThrottleReason;
 import software.amazon.awssdk.services.lambda.model.TooManyRequestsException;
@@ -20,14 +22,10 @@ import vaultsnapshot.core.text.Printable;
 /**
  * Invokes one of a stack's two Lambda functions: the backup function or the audit function.
  *
- * @param onProgress receives a progress message for the user if Lambda must first reactivate the
- *     idle function
+ * @param onProgress receives a message if Lambda must first reactivate the idle function
  */
 public record DeployedFunction(BackupStack stack, String name, Consumer<String> onProgress) {
-  /**
-   * How much longer than the function's timeout to wait for a response. Lambda sends nothing until
-   * the function ends, so the socket timeout must be the longer of the two.
-   */
+  /** Lambda sends nothing until the function ends, so the socket must wait longer than that. */
   private static final Duration RESPONSE_MARGIN = Duration.ofMinutes(1);
 
   private static final Duration REACTIVATION_TIMEOUT = Duration.ofMinutes(5);
@@ -46,11 +44,7 @@ public record DeployedFunction(BackupStack stack, String name, Consumer<String> 
           "ResourceConflictException",
           "CodeArtifactUserPendingException");
 
-  /**
-   * What the function returned.
-   *
-   * @param failed whether the function threw an exception or timed out
-   */
+  /** The function's response. It has {@code failed} if the function threw or timed out. */
   public record Response(boolean failed, String text) {
     public JsonObject json() {
       return Json.parseObject(text).orElseGet(JsonObject::new);
@@ -118,16 +112,14 @@ public record DeployedFunction(BackupStack stack, String name, Consumer<String> 
 
   private Response invokeOnce(JsonObject detail) throws ExplainedException {
     SdkBytes event = SdkBytes.fromUtf8String(Json.of("detail", detail).toString());
+    LambdaClientBuilder builder =
+        LambdaClient.builder()
+            .overrideConfiguration(config -> config.retryStrategy(AwsRetryStrategy.doNotRetry()));
+    Duration timeout = stack.functionTimeout().plus(RESPONSE_MARGIN);
+    Function<LambdaClient, InvokeResponse> invoke =
+        lambda -> lambda.invoke(request -> request.functionName(name).payload(event));
     InvokeResponse response =
-        stack
-            .account()
-            .call(
-                LambdaClient.builder()
-                    .overrideConfiguration(
-                        settings -> settings.retryStrategy(AwsRetryStrategy.doNotRetry())),
-                stack.functionTimeout().plus(RESPONSE_MARGIN),
-                "lambda:InvokeFunction",
-                lambda -> lambda.invoke(request -> request.functionName(name).payload(event)));
+        stack.account().call(builder, timeout, "lambda:InvokeFunction", invoke);
     return new Response(response.functionError() != null, response.payload().asUtf8String());
   }
 }

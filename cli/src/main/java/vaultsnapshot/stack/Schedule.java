@@ -12,10 +12,7 @@ public record Schedule(String expression) {
   private static final Pattern RATE = Pattern.compile("rate\\((\\d{1,9}) (minute|hour|day)s?\\)");
   private static final Pattern CRON = Pattern.compile("cron\\((.*)\\)");
 
-  /**
-   * Describes a rate expression in words, such as "every 6 hours". A cron expression is returned
-   * unchanged.
-   */
+  /** Returns a rate in words, such as "every 6 hours", and a cron expression unchanged. */
   public String describe() {
     if (!RATE.matcher(expression).matches()) {
       return expression;

@@ -17,19 +17,14 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
 /**
  * Finds the stack of a cluster.
  *
- * @param environments the environments of samconfig.toml that {@code setup} or a person has filled
- *     in
- * @param firstReadError why an environment of that file can't be read, if there is such an
- *     environment
+ * @param environments the environments of samconfig.toml that have been filled in
+ * @param firstReadError why an environment of that file can't be read, if there is one
  */
 public record StackFinder(
     AwsProfileChoice profileChoice,
     List<SamEnvironment> environments,
     Optional<String> firstReadError) {
-  /**
-   * Creates a finder for the clusters in this samconfig.toml. If the file doesn't exist, the finder
-   * has no configured clusters.
-   */
+  /** Reads samconfig.toml. If it doesn't exist, the finder has no configured clusters. */
   public static StackFinder of(AwsProfileChoice profileChoice, Path file) throws IOException {
     List<SamEnvironment> clusterEnvironments = new ArrayList<>();
     List<String> problems = new ArrayList<>();
@@ -78,11 +73,7 @@ public record StackFinder(
     return matches;
   }
 
-  /**
-   * Returns the deployed stack that samconfig.toml names for this cluster, or for the file's only
-   * cluster if none is given. Returns empty, without calling AWS, if the file has no matching
-   * environment.
-   */
+  /** Returns the stack of {@link #environmentOf}, or empty, without calling AWS, if it has none. */
   public Optional<BackupStack> findViaSamConfig(Optional<String> cluster)
       throws ExplainedException {
     Optional<SamEnvironment> environment = environmentOf(cluster);
@@ -117,8 +108,7 @@ public record StackFinder(
               ? "(no ClusterName in samconfig.toml)"
               : environment.cluster());
     }
-    // A cluster without a stack_name counts too, or the other cluster would be taken for the only
-    // one.
+    // A cluster without a stack_name counts too, or another would be taken for the only one.
     if (clusterNames.size() > 1 && !namedEnvironments.isEmpty()) {
       throw ambiguityError(Optional.empty(), List.copyOf(clusterNames));
     }
@@ -132,10 +122,7 @@ public record StackFinder(
     return namedEnvironments.stream().findFirst();
   }
 
-  /**
-   * Returns the stack that backs up this cluster, or the only stack if no cluster is given. It
-   * first tries {@link #findViaSamConfig}, and then searches all stacks in the Region.
-   */
+  /** Returns the stack that backs up this cluster, or the only stack if no cluster is given. */
   public BackupStack find(Optional<String> cluster) throws ExplainedException {
     Optional<BackupStack> configuredStack = findViaSamConfig(cluster);
     if (configuredStack.isPresent()) {
@@ -147,9 +134,7 @@ public record StackFinder(
         : searchRegion(cluster);
   }
 
-  /**
-   * Searches for an environment's stack, whose name the user may pass to each {@code sam deploy}.
-   */
+  /** The file may have no stack name because the user passes it to each {@code sam deploy}. */
   private BackupStack searchForUnnamedStack(SamEnvironment environment) throws ExplainedException {
     try {
       return searchRegion(Optional.of(environment.cluster()).filter(name -> !name.isEmpty()));

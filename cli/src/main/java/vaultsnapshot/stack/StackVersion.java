@@ -9,8 +9,7 @@ import vaultsnapshot.core.config.Version;
  * The version of vault-snapshot that a stack runs. The number is defined only in parent/pom.xml and
  * isn't in the template, so the stack's functions have to report it.
  *
- * @param number the version number, or empty if no function has reported it since the last
- *     deployment
+ * @param number empty if no function has reported it since the last deployment
  */
 public record StackVersion(Optional<String> number) {
   public static final StackVersion UNKNOWN = new StackVersion(Optional.empty());
@@ -21,12 +20,7 @@ public record StackVersion(Optional<String> number) {
   private static final Pattern NUMBER_PATTERN =
       Pattern.compile("\\d{1,9}(\\.\\d{1,9}){2}(-[\\w.]+)?");
 
-  /**
-   * Determines a stack's version.
-   *
-   * @param reportedVersion the version that one of the stack's functions has reported since the
-   *     last deployment, if any
-   */
+  /** Takes the version that a function has reported since the last deployment, if any. */
   public static StackVersion of(BackupStack stack, Optional<String> reportedVersion) {
     // A stack without this parameter must be version 0.1.0, because every later template has it.
     if (!stack.parameters().containsKey("RestoreTestDays")) {

@@ -26,10 +26,7 @@ public record AlarmHistory(BackupStack stack) {
   private static final String FAILURE_PREFIX = "Failed to execute action ";
   private static final String SUCCESS_PREFIX = "Successfully executed action ";
 
-  /**
-   * Returns a finding if CloudWatch's last attempt to publish a notification failed, or if the
-   * history can't be read. Returns none if the attempt succeeded or if there has been no attempt.
-   */
+  /** Returns a finding only if the last attempt failed, or if the history can't be read. */
   public List<StackFinding> check() {
     try {
       Collection<String> alarms = stack.readResourceIds("AWS::CloudWatch::Alarm").values();

@@ -20,9 +20,8 @@ public record AlarmTopicCheck(BackupStack stack) {
   private static final String PENDING_CONFIRMATION = "PendingConfirmation";
 
   /**
-   * Reports an alarm topic that is encrypted with the AWS managed key {@code alias/aws/sns}.
-   * CloudWatch can't publish to such a topic, because that key's policy doesn't allow it and can't
-   * be changed.
+   * Reports a topic that is encrypted with the AWS managed key {@code alias/aws/sns}. That key's
+   * policy doesn't let CloudWatch publish, and can't be changed.
    */
   List<StackFinding> checkKey() {
     try {
@@ -63,8 +62,7 @@ public record AlarmTopicCheck(BackupStack stack) {
             !checksUnsubscribeLink || email().isEmpty() || !isArn(state)
                 ? Map.of()
                 : readAttributes(state);
-        // Check the attribute too, because LocalStack lists an ARN even for an unconfirmed
-        // subscription.
+        // Check the attribute too, because LocalStack lists an ARN before the confirmation.
         boolean isPending = "true".equals(attributes.get(PENDING_CONFIRMATION));
         states.add(isPending ? PENDING_CONFIRMATION : state);
         allowsAnonymousUnsubscribe |=
@@ -98,9 +96,8 @@ public record AlarmTopicCheck(BackupStack stack) {
   }
 
   /**
-   * Returns the state of each subscription of the AlarmEmail address, or of every subscription if
-   * AlarmEmail is empty. SNS gives the state as an ARN, {@code PendingConfirmation} or {@code
-   * Deleted}.
+   * Lists the subscriptions of AlarmEmail, or all if it is empty. SNS gives the state of each as
+   * its ARN if it is confirmed, and otherwise as {@code PendingConfirmation} or {@code Deleted}.
    */
   private List<String> listSubscriptionStates(String topic) throws ExplainedException {
     return call(
@@ -124,12 +121,6 @@ public record AlarmTopicCheck(BackupStack stack) {
                 .attributes());
   }
 
-  /**
-   * Returns the finding on whether anyone receives the topic's alerts, with advice if no one does.
-   *
-   * @param states the state of each subscription: its ARN if it is confirmed, and otherwise {@code
-   *     PendingConfirmation} or {@code Deleted}
-   */
   StackFinding subscriptionFinding(String email, String topic, List<String> states) {
     boolean isConfirmed = states.stream().anyMatch(AlarmTopicCheck::isArn);
     String text;

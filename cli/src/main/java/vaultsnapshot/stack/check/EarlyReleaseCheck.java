@@ -14,27 +14,19 @@ import vaultsnapshot.stack.BackupStack;
 import vaultsnapshot.stack.check.StackCheck.Result;
 import vaultsnapshot.stack.check.StackCheck.StackFinding;
 
-/**
- * Detects a stack from an early release, which needs the extra steps in
- * docs/operate/upgrade-steps.md.
- */
+/** Detects an early release's lifecycle rule, which needs extra steps in an upgrade. */
 record EarlyReleaseCheck(BackupStack stack, boolean usesPathStyle) {
   private static final String CHECK_NAME = "early version";
   private static final String UPGRADE_ADVICE =
       "read \"Early lifecycle rules\" in docs/operate/upgrade-steps.md before you upgrade.";
   private static final Duration S3_TIMEOUT = Duration.ofMinutes(1);
 
-  /**
-   * Returns a note if the bucket has the lifecycle rule of an early release, or if its rules can't
-   * be read. Several releases share version 0.1.0, and only these rules tell them apart.
-   */
+  /** Several releases share version 0.1.0, and only their lifecycle rules tell them apart. */
   Optional<StackFinding> run() throws InvalidInputException, InterruptedException {
     StorageSettings storage = new StorageSettings(stack.bucket(), stack.cluster(), usesPathStyle);
     try (S3Client s3 = stack.account().newS3Client(storage)) {
-      List<LifecycleRule> rules =
-          new Bucket(s3, storage, Instant.now().plus(S3_TIMEOUT))
-              .configuration()
-              .readLifecycleRules();
+      Bucket bucket = new Bucket(s3, storage, Instant.now().plus(S3_TIMEOUT));
+      List<LifecycleRule> rules = bucket.configuration().readLifecycleRules();
       return rules.stream().anyMatch(this::isEarlyReleaseRule)
           ? note(
               "The bucket has a 'monthly' lifecycle rule from an older vault-snapshot release. Upgrading the stack changes how snapshots expire, so "

@@ -14,21 +14,14 @@ import vaultsnapshot.stack.check.StackCheck.Result;
 import vaultsnapshot.stack.check.StackCheck.StackFinding;
 import vaultsnapshot.stack.samconfig.SamEnvironment;
 
-/**
- * Finds stack parameters that are probably mistakes: values that differ from samconfig.toml, and a
- * schedule that is too infrequent for MaxAgeHours.
- */
+/** Finds stack parameters that are probably mistakes. */
 record ParameterCheck(BackupStack stack) {
-  /**
-   * Reports each deployed parameter whose value differs from the one in samconfig.toml, or from the
-   * template's default if the file doesn't set it.
-   */
+  /** Reports each parameter that differs from samconfig.toml, or else from its default. */
   List<StackFinding> compareWith(SamEnvironment environment) {
     Map<String, String> configuredValues;
     try {
       if (!environment.isSetUp()) {
-        // The file has no real parameters to compare with. The stack got them elsewhere, for
-        // example from SAM's command line.
+        // The stack got its parameters elsewhere, for example from SAM's command line.
         return List.of();
       }
       configuredValues = environment.parameters();
@@ -42,8 +35,7 @@ record ParameterCheck(BackupStack stack) {
     List<StackFinding> findings = new ArrayList<>();
     for (String name : new TreeSet<>(stack.parameters().keySet())) {
       String deployedValue = stack.parameter(name);
-      // Remove backslashes before comparing, because SAM removes the backslash before a space or a
-      // quote.
+      // Ignore backslashes, because SAM removes the one before a space or a quote.
       String expectedValue =
           configuredValues
               .getOrDefault(name, TemplateDefaults.defaultValue(name))
@@ -62,10 +54,7 @@ record ParameterCheck(BackupStack stack) {
     return findings;
   }
 
-  /**
-   * Reports a backup schedule that is so infrequent that TooOldAlarm fires even if every backup
-   * succeeds.
-   */
+  /** Reports a schedule so infrequent that TooOldAlarm fires even if every backup succeeds. */
   List<StackFinding> checkSchedule() {
     if (!stack.hasSchedule()) {
       return List.of(

@@ -23,8 +23,7 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
  * function, because only there does it have the function's network and IAM role. This class then
  * checks the stack's parameters, and that its alarms reach somebody.
  *
- * @param environment the environment in samconfig.toml from which the stack should have been
- *     deployed, if there is one
+ * @param environment the stack's environment in samconfig.toml, if it has one
  * @param usesPathStyle whether to use path-style S3 URLs
  */
 public record StackCheck(
@@ -41,10 +40,7 @@ public record StackCheck(
   }
 
   public record StackFinding(Result result, String check, String text) {
-    /**
-     * Matches AWS's request ID, which is removed so that {@code check} and {@code status} report a
-     * failure with the same text.
-     */
+    /** Removed so that {@code check} and {@code status} report a failure with the same text. */
     private static final String REQUEST_ID_REGEX =
         ", %1$s| \\(%1$s\\)".formatted(AwsErrorResponse.REQUEST_ID_PATTERN);
 
@@ -69,28 +65,19 @@ public record StackCheck(
   /**
    * The results of all checks of a stack.
    *
-   * @param setupCheckPassed whether the setup check inside the function concluded that a backup
-   *     would work
+   * @param setupCheckPassed whether the function's setup check found that a backup would work
    * @param findings the results of the individual checks, worst first
    */
   public record Report(
       boolean setupCheckPassed, List<StackFinding> findings, StackVersion version) {
-    /**
-     * Returns whether the function's setup check passed and no finding is a failure or a warning.
-     * Notes and skipped checks, such as those that wait for the first backup, don't count as
-     * problems.
-     */
+    /** Notes and skipped checks, such as those that wait for the first backup, are fine. */
     public boolean hasNoProblems() {
       return setupCheckPassed
           && findings.stream().allMatch(finding -> finding.result().compareTo(Result.WARNING) > 0);
     }
   }
 
-  /**
-   * Runs all checks.
-   *
-   * @param onProgress receives progress messages for the user that explain a delay
-   */
+  /** Runs all checks, and sends {@code onProgress} a message that explains any delay. */
   public Report run(Consumer<String> onProgress) throws ExplainedException, InterruptedException {
     DeployedFunction function = new DeployedFunction(stack, stack.backupFunctionName(), onProgress);
     JsonObject response = function.invoke(Json.of("action", "check")).json();
@@ -101,10 +88,10 @@ public record StackCheck(
     findings.addAll(new AlarmHistory(stack).check());
     ParameterCheck parameterCheck = new ParameterCheck(stack);
     findings.addAll(parameterCheck.checkSchedule());
-    environment.ifPresent(
-        samEnvironment -> findings.addAll(parameterCheck.compareWith(samEnvironment)));
-    environment.ifPresent(
-        samEnvironment -> findings.addAll(new SamConfigCheck(samEnvironment).run()));
+    if (environment.isPresent()) {
+      findings.addAll(parameterCheck.compareWith(environment.get()));
+      findings.addAll(new SamConfigCheck(environment.get()).run());
+    }
     StackVersion version = StackVersion.of(stack, Json.text(response, "toolVersion"));
     if (version.isEarlyRelease()) {
       new EarlyReleaseCheck(stack, usesPathStyle).run().ifPresent(findings::add);
@@ -113,19 +100,13 @@ public record StackCheck(
     return new Report(Json.flag(response, "passed").orElse(false), findings, version);
   }
 
-  /**
-   * Returns whether a finding in a cluster's status comes from one of the alarm delivery checks
-   * that this class also runs, so that {@code check} would otherwise show it twice.
-   */
+  /** Identifies the findings of {@code status} that {@code check} would otherwise show twice. */
   public static boolean isAlarmDeliveryFinding(StackFinding finding) {
     return finding.check().equals(ALARM_MAIL_CHECK)
         || finding.check().equals(AlarmTopicCheck.CHECK_NAME);
   }
 
-  /**
-   * Parses the function's response, which contains an error instead of checks if the function
-   * failed.
-   */
+  /** If the function failed, its response contains an error instead of checks. */
   static List<StackFinding> parseFindings(JsonObject response) {
     List<JsonObject> checks = Json.objects(response, "checks");
     if (checks.isEmpty()) {

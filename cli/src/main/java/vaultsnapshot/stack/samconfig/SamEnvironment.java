@@ -98,7 +98,6 @@ public final class SamEnvironment {
     return toml.topLevelTableNames().stream().map(this::forEnvironment).toList();
   }
 
-  /** Returns all environments in the file that have been set up for a real cluster. */
   public List<SamEnvironment> environmentsThatAreSetUp() throws InvalidInputException {
     List<SamEnvironment> matches = new ArrayList<>();
     for (SamEnvironment environment : allEnvironments()) {
@@ -109,19 +108,14 @@ public final class SamEnvironment {
     return matches;
   }
 
-  /**
-   * Returns whether this environment has been set up for a real cluster, which normally means that
-   * it has a secret ARN other than the placeholder from the sample file.
-   */
+  /** Returns whether this environment is filled in for a real cluster, unlike the sample. */
   public boolean isSetUp() throws InvalidInputException {
     String secretArn = parameters().getOrDefault(SECRET_ARN_PARAMETER, "");
-    // Without a secret ARN, the environment still counts as set up if parameter_overrides is a TOML
-    // table. "sam deploy --save-params" writes such a table, and drops the parameters that weren't
-    // on its command line.
+    // A table counts even without the ARN: "sam deploy --save-params" writes one, and drops the
+    // parameters that weren't on its command line.
     return secretArn.isEmpty() ? isTable(OVERRIDES_KEY) : !hasPlaceholderSecret();
   }
 
-  /** Returns whether the environment names a stack, a cluster or a secret. */
   public boolean namesStackOrCluster() throws InvalidInputException {
     return stackName().isPresent()
         || !cluster().isEmpty()
@@ -163,7 +157,6 @@ public final class SamEnvironment {
     return setting("stack_name");
   }
 
-  /** Returns the sentence that says that this environment names no stack. */
   public String missingStackNameMessage() {
     return "%s has no stack_name in the environment [%s].".formatted(file, environmentName);
   }
@@ -177,10 +170,7 @@ public final class SamEnvironment {
     return valueTokens(key).map(tokens -> tokens.getFirst().text()).filter(text -> !text.isEmpty());
   }
 
-  /**
-   * Returns the names of this environment's settings that apply to {@code sam deploy}: those in its
-   * global table and in its deploy table.
-   */
+  /** Returns the names of this environment's settings that apply to {@code sam deploy}. */
   public List<String> settingNames() {
     return Stream.of("global", "deploy")
         .flatMap(command -> toml.keys(List.of(environmentName, command, "parameters")).stream())
@@ -197,18 +187,12 @@ public final class SamEnvironment {
     return valueTokens(key).map(toml::sourceOf);
   }
 
-  /**
-   * Returns whether a setting is a TOML table, which is how {@code --save-params} writes parameters
-   * and tags.
-   */
+  /** Returns whether a setting is a TOML table, like the tags from {@code --save-params}. */
   public boolean isTable(String key) {
     return !toml.keys(settingPath(key)).isEmpty();
   }
 
-  /**
-   * Returns which of the environment's tables has a setting: {@code deploy} or {@code global}.
-   * Returns {@code deploy} if neither has it.
-   */
+  /** Returns the command whose table has a setting, or {@code deploy} if neither has it. */
   private String tableOf(String key) {
     return Stream.of("deploy", "global")
         .filter(command -> toml.keys(List.of(environmentName, command, "parameters")).contains(key))
@@ -228,10 +212,7 @@ public final class SamEnvironment {
     return List.of(environmentName, command, "parameters", key);
   }
 
-  /**
-   * Returns the template parameters in {@code parameter_overrides}. As in SAM, the last value wins
-   * if a name is repeated.
-   */
+  /** Parses {@code parameter_overrides}. As in SAM, the last value of a repeated name wins. */
   public Map<String, String> parameters() throws InvalidInputException {
     Map<String, String> valuesByName = new HashMap<>();
     for (Token stringToken : overrideTokens()) {
@@ -271,10 +252,7 @@ public final class SamEnvironment {
     return tokens.stream().filter(token -> token.kind().equals("s")).toList();
   }
 
-  /**
-   * Returns a copy with this setting added to the environment's global table, which applies to all
-   * SAM commands. A setting that already has a value is left unchanged.
-   */
+  /** A new setting goes into the global table, which applies to all SAM commands. */
   public SamEnvironment withSettingIfAbsent(String key, String text) throws InvalidInputException {
     if (setting(key).isPresent()) {
       return this;
@@ -285,19 +263,12 @@ public final class SamEnvironment {
         : withToml(toml.withNewKey(settingPath("global", key), Toml.quote(text)));
   }
 
-  /**
-   * Returns a copy in which a setting of {@code sam deploy} has this value.
-   *
-   * @param source the value in TOML syntax, so a string must include its quotes
-   */
+  /** Sets a value that is already in TOML syntax, so a string must include its quotes. */
   public SamEnvironment withRawSetting(String key, String source) throws InvalidInputException {
     return withToml(toml.withValue(settingPath(key), source));
   }
 
-  /**
-   * Returns a copy that has another environment's value for this setting, in the same table (global
-   * or deploy) as in that environment.
-   */
+  /** Copies another environment's setting into the same table (global or deploy) here. */
   public SamEnvironment withSettingFrom(String key, SamEnvironment other)
       throws InvalidInputException {
     return withToml(
@@ -311,10 +282,7 @@ public final class SamEnvironment {
         : withToml(toml.withReplacedRange(0, 0, "version = 0.1" + toml.lineBreak()));
   }
 
-  /**
-   * Returns a copy in which a template parameter has this value. The value must not contain spaces
-   * or double quotes.
-   */
+  /** Sets a template parameter. The value must not contain spaces or double quotes. */
   public SamEnvironment withParameter(String name, String value) throws InvalidInputException {
     if (value.equals(parameters().get(name))) {
       return this;

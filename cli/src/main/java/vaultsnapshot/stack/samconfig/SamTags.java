@@ -19,8 +19,7 @@ public final class SamTags {
 
   public static Map<String, String> parseTags(SamEnvironment environment)
       throws InvalidInputException {
-    // Reject tags that are a TOML table. SAM can't read them either, although its own --save-params
-    // writes them that way.
+    // SAM can't read a table of tags either, although its own --save-params writes one.
     if (environment.isTable(KEY)) {
       throw unreadableTagsError(environment);
     }
@@ -36,8 +35,7 @@ public final class SamTags {
   }
 
   private static Optional<Map<String, String>> parse(String text) {
-    // Treat a string with exactly one "=" as a single tag. As in SAM, it may then contain spaces
-    // without quotes.
+    // As in SAM, a string with exactly one "=" is one tag, and may contain unquoted spaces.
     String[] keyAndValue = text.split("=", -1);
     if (keyAndValue.length == 2) {
       return Optional.of(

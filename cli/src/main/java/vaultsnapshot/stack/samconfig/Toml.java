@@ -17,7 +17,6 @@ import vaultsnapshot.core.errors.InvalidInputException;
  * rewrite the whole file, which loses its comments or layout.
  */
 public final class Toml {
-  /** Matches the next token. */
   private static final Pattern TOKEN =
       Pattern.compile(
           """
@@ -51,9 +50,7 @@ public final class Toml {
       return source.substring(0, 1).replaceAll("[\\w+:-]", "w").replaceAll("[\"']", "s");
     }
 
-    /**
-     * Returns the token's text. For a string, the quotes are removed and the escapes are resolved.
-     */
+    /** For a string, removes the quotes and resolves the escapes. */
     String text() {
       return kind().equals("s") ? TomlStrings.unquote(source) : source;
     }
@@ -74,21 +71,13 @@ public final class Toml {
     }
   }
 
-  private final String fileName;
+  private final String fileName; // For error messages.
   private final String text;
   private final Map<List<String>, List<Token>> values = new LinkedHashMap<>();
 
-  /**
-   * The offset in the text at which each table's last line ends, before the line break, by the
-   * table's path. New keys are inserted there.
-   */
+  /** Where new keys go in each table: the end of its last line, before the line break. */
   private final Map<List<String>, Integer> tableEnds = new HashMap<>();
 
-  /**
-   * Parses a TOML document.
-   *
-   * @param fileName the file's name, for error messages
-   */
   public Toml(String fileName, String text) throws InvalidInputException {
     this.fileName = fileName;
     this.text = text;
@@ -179,7 +168,6 @@ public final class Toml {
     return key.stream().filter(token -> "sw".contains(token.kind())).map(Token::text);
   }
 
-  /** Returns a text as a TOML string. */
   public static String quote(String text) {
     return TomlStrings.quote(text);
   }
@@ -192,7 +180,6 @@ public final class Toml {
     return text.contains("\r\n") ? "\r\n" : "\n";
   }
 
-  /** Returns the names of the top-level tables. */
   List<String> topLevelTableNames() {
     return values.keySet().stream()
         .filter(path -> path.size() > 1)

@@ -16,33 +16,29 @@ public final class DeployDefaults {
     String stackName = SetupRequest.stackNameOrDefault(environment);
     // Save the Region explicitly. SAM doesn't read AWS_REGION, so it could otherwise deploy to a
     // different Region than the one with the Secrets Manager secret.
-    SamEnvironment editedEnvironment =
+    SamEnvironment edited =
         environment
             .withVersionKey()
             .withSettingIfAbsent("stack_name", stackName)
             .withSettingIfAbsent("region", region);
-    if (editedEnvironment.setting("capabilities").isEmpty()) {
-      editedEnvironment =
-          editedEnvironment.withRawSetting("capabilities", Toml.quote("CAPABILITY_IAM"));
+    if (edited.setting("capabilities").isEmpty()) {
+      edited = edited.withRawSetting("capabilities", Toml.quote("CAPABILITY_IAM"));
     }
     // SAM requires exactly one of s3_bucket and resolve_s3.
-    editedEnvironment =
-        editedEnvironment.withRawSetting(
-            "resolve_s3", String.valueOf(editedEnvironment.setting("s3_bucket").isEmpty()));
-    if (!hasUniqueS3Prefix(editedEnvironment)) {
-      editedEnvironment = editedEnvironment.withRawSetting("s3_prefix", Toml.quote(stackName));
+    edited =
+        edited.withRawSetting("resolve_s3", String.valueOf(edited.setting("s3_bucket").isEmpty()));
+    if (!hasUniqueS3Prefix(edited)) {
+      edited = edited.withRawSetting("s3_prefix", Toml.quote(stackName));
     }
-    if (editedEnvironment.setting("template").isEmpty()
-        && editedEnvironment.setting("template_file").isEmpty()) {
-      editedEnvironment = editedEnvironment.withRawSetting("template", Toml.quote(BUILT_TEMPLATE));
+    if (edited.setting("template").isEmpty() && edited.setting("template_file").isEmpty()) {
+      edited = edited.withRawSetting("template", Toml.quote(BUILT_TEMPLATE));
     }
-    return editedEnvironment;
+    return edited;
   }
 
   /**
-   * Returns whether the SAM environment has an {@code s3_prefix} that no other stack uses. The
-   * prefixes from the sample samconfig.toml don't count as unique, because a stack deployed from
-   * another clone of the repository may use them.
+   * The prefixes from the sample samconfig.toml don't count as unique, because a stack deployed
+   * from another clone of the repository may use them.
    */
   private static boolean hasUniqueS3Prefix(SamEnvironment environment)
       throws InvalidInputException {

@@ -13,11 +13,9 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
 import vaultsnapshot.stack.samconfig.Toml.Token;
 
 /**
- * The settings that a new SAM environment inherits from an existing cluster's environment.
+ * The settings that a new SAM environment inherits from {@code source}, an existing cluster's.
  *
- * @param source the existing environment
  * @param copiedValues the values of the inherited settings and parameters, by name
- * @param skippedNames the names of the settings that aren't copied, grouped by the reason
  */
 public record InheritedSettings(
     SamEnvironment source,
@@ -56,12 +54,7 @@ public record InheritedSettings(
     PER_CLUSTER
   }
 
-  /**
-   * Sorts the source's settings into copied and skipped ones.
-   *
-   * @param alreadySetNames the settings and parameters for which the new environment has its own
-   *     value
-   */
+  /** Sorts the source's settings into copied and skipped ones, except those already set. */
   static InheritedSettings of(
       SamEnvironment source,
       Set<String> alreadySetNames,
@@ -93,10 +86,7 @@ public record InheritedSettings(
     skippedNames.computeIfAbsent(reason, _ -> new ArrayList<>()).add(name);
   }
 
-  /**
-   * Returns the source environment's settings and parameters whose values differ from the defaults
-   * that a new environment gets anyway.
-   */
+  /** Returns the settings and parameters that differ from a new environment's defaults. */
   private static Map<String, String> customValues(SamEnvironment source)
       throws InvalidInputException {
     Map<String, String> values = new TreeMap<>(source.parameters());

@@ -8,6 +8,7 @@ import software.amazon.awssdk.arns.Arn;
 import software.amazon.awssdk.services.secretsmanager.SecretsManagerClient;
 import software.amazon.awssdk.services.secretsmanager.model.CreateSecretRequest;
 import software.amazon.awssdk.services.secretsmanager.model.DescribeSecretResponse;
+import software.amazon.awssdk.services.secretsmanager.model.GetSecretValueResponse;
 import software.amazon.awssdk.services.secretsmanager.model.ResourceNotFoundException;
 import software.amazon.awssdk.services.secretsmanager.model.Tag;
 import vaultsnapshot.core.config.Secret;
@@ -22,22 +23,12 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.stack.AwsAccount;
 import vaultsnapshot.vault.PemEncoder;
 
-/**
- * The Secrets Manager secret with the function's Vault credentials.
- *
- * @param id the secret's name or ARN
- */
+/** The Secrets Manager secret, by name or ARN, with the function's Vault credentials. */
 record LoginSecretStore(AwsAccount account, String id) {
-  /**
-   * The maximum length of the PEM-encoded CA certificates in the secret. A Secrets Manager secret
-   * holds at most 65,536 bytes, and the rest is reserved for the credentials.
-   */
+  /** A secret holds at most 65,536 bytes, and the rest is reserved for the credentials. */
   private static final int MAX_CA_LENGTH = 60_000;
 
-  /**
-   * Builds the JSON value of the secret from the AppRole credentials and the user's connection
-   * settings. It omits the user's TLS client certificate, which is a personal credential.
-   */
+  /** Omits the user's TLS client certificate, which is a personal credential. */
   static Secret buildContent(
       Login.AppRole login, VaultSettings vaultSettings, boolean includesHeaders) {
     return new Secret(
@@ -94,12 +85,9 @@ record LoginSecretStore(AwsAccount account, String id) {
 
   /** Reads the secret. Use the result only if {@code problems} stays empty. */
   ClusterSecret read(InputProblems problems) throws ExplainedException {
-    String text =
-        SecretStore.secretText(
-            call(
-                "GetSecretValue",
-                client -> client.getSecretValue(request -> request.secretId(id))));
-    return ClusterSecret.parse(text, key -> key, problems);
+    GetSecretValueResponse response =
+        call("GetSecretValue", client -> client.getSecretValue(request -> request.secretId(id)));
+    return ClusterSecret.parse(SecretStore.secretText(response), key -> key, problems);
   }
 
   /** Creates the secret, and returns its ARN. Fails if the secret exists. */
@@ -111,8 +99,7 @@ record LoginSecretStore(AwsAccount account, String id) {
             .description("Credentials for backing up the Vault cluster " + cluster)
             .secretString(content.value());
     if (!tags.isEmpty()) {
-      // Send the tags with the request, because an IAM policy that requires tags would deny
-      // creating an untagged secret.
+      // Tag the secret in the same request, because an IAM policy may deny untagged secrets.
       request.tags(
           tags.entrySet().stream()
               .map(tag -> Tag.builder().key(tag.getKey()).value(tag.getValue()).build())

@@ -38,17 +38,13 @@ public record LiveMount(DataApi api, String path, JsonObject tableEntry, boolean
       if (failure.canRetry()) {
         throw failure;
       }
-      // Rule out an invalid token as the cause: in that case, this lookup throws an error that says
-      // so.
+      // If the cause is an invalid token, this lookup throws an error that says so.
       api.read("auth/token/lookup-self");
       return Optional.empty();
     }
   }
 
-  /**
-   * Creates a live mount from an entry in a snapshot's mount table. This sends no request, so it
-   * doesn't check that the mount is still at that path.
-   */
+  /** Sends no request, so it doesn't check that the snapshot's mount is still at that path. */
   public static LiveMount of(DataApi api, NamespacedMount mount) {
     Mount entry = mount.entry();
     return new LiveMount(
@@ -107,29 +103,18 @@ public record LiveMount(DataApi api, String path, JsonObject tableEntry, boolean
     return isVersioned() ? api.readIfAllowed(path + "config") : Json.of();
   }
 
-  /**
-   * Returns whether the data of another mount can be recovered into this one. Both must have the
-   * same type, except that KV v2 also accepts data from KV v1.
-   */
   public boolean acceptsDataFrom(Mount other) {
     return typeAndVersion().equals(other.typeAndVersion())
         || (isVersioned() && other.typeAndVersion().equals(Mount.KV_V1));
   }
 
-  /**
-   * Returns whether the same mount is still at this path. If another mount has replaced it, other
-   * people might be able to read the data written there.
-   */
-  private boolean isUnchanged() throws IOException, InterruptedException {
-    return find(api, path)
-        .filter(currentMount ->
-            currentMount.uuid().equals(uuid())
-                && currentMount.typeAndVersion().equals(typeAndVersion()))
-        .isPresent();
-  }
-
+  /** Fails if another mount has taken this path, because other people might read data there. */
   public void requireUnchanged() throws IOException, InterruptedException {
-    if (!isUnchanged()) {
+    Optional<LiveMount> sameMount =
+        find(api, path)
+            .filter(live -> live.uuid().equals(uuid()))
+            .filter(live -> live.typeAndVersion().equals(typeAndVersion()));
+    if (sameMount.isEmpty()) {
       throw changedSincePlanError();
     }
   }
@@ -140,10 +125,7 @@ public record LiveMount(DataApi api, String path, JsonObject tableEntry, boolean
             .formatted(Printable.escapeLine(fullPath())));
   }
 
-  /**
-   * Returns only the path, so that the mount's configuration can't end up in logs or error
-   * messages.
-   */
+  /** Omits the mount's configuration, so that it can't end up in logs or error messages. */
   @Override
   public String toString() {
     return path;

@@ -68,10 +68,7 @@ public record LiveSecretReader(LiveMount engine, String name) {
     return engine.isVersioned() ? read(0) : engine.read(name);
   }
 
-  /**
-   * Returns how writing {@code wanted} changes the fields. Only KV v2 rounds the numbers that it
-   * returns.
-   */
+  /** Tolerates rounded numbers only in KV v2, because KV v1 returns numbers unchanged. */
   public List<FieldDiff> diffFields(JsonObject current, JsonObject wanted) {
     return FieldDiffs.betweenSecrets(
         current.asMap(),

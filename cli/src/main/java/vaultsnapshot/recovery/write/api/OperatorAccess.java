@@ -15,20 +15,15 @@ import vaultsnapshot.recovery.snapshot.items.Identity;
 import vaultsnapshot.vault.DataApi;
 
 /**
- * The Vault token that the CLI itself uses, and the entity and groups from which it gets its
- * policies.
+ * The CLI's own Vault token, and the entity and groups from which it gets its policies.
  *
- * @param groupIds the IDs of the groups of the token's entity, or empty if the token has no entity
- *     or may not read it
+ * @param groupIds the entity's groups, or absent if the token has no entity or may not read it
  */
 public record OperatorAccess(TokenStatus token, Optional<List<String>> groupIds) {
   public static final OperatorAccess NONE =
       new OperatorAccess(TokenStatus.UNKNOWN, Optional.empty());
 
-  /**
-   * Looks up the CLI's own token and its groups. Returns {@link #NONE} for a root token, because no
-   * write can change its permissions.
-   */
+  /** Returns {@link #NONE} for a root token, because no write can change its permissions. */
   public static OperatorAccess read(DataApi api) throws IOException, InterruptedException {
     TokenStatus token = api.lookUpToken();
     if (token.isRoot()) {
@@ -61,9 +56,8 @@ public record OperatorAccess(TokenStatus token, Optional<List<String>> groupIds)
   }
 
   /**
-   * Returns whether this is the token's entity or may be one of its groups. If the token's groups
-   * are unknown, a group is assumed to be one of them if it has policies and the token has all of
-   * them.
+   * Returns whether this may be the token's entity or group. If its groups are unknown, any group
+   * counts that has policies, all of which the token has.
    */
   public boolean mayBeEntityOrGroup(Identity current) {
     if (groupIds.isPresent() || current.isEntity()) {

@@ -17,18 +17,12 @@ import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.ItemTable;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
-/**
- * Converts a PKI engine's stored roles and settings to the API's format, and compares them with the
- * running cluster.
- */
+/** Converts stored PKI roles and settings to the API's format, and compares them. */
 public final class PkiComparer {
   public static final String ISSUER_FIELD = "issuer_ref";
 
   private static final String NETWORKS_FIELD = "allowed_ip_sans_cidr";
 
-  /**
-   * The API names of the role fields that are stored under a different name, by their stored name.
-   */
   private static final Map<String, String> API_NAMES_BY_STORED_NAME =
       Map.of("extended_key_usage_list", "ext_key_usage", "issuer", ISSUER_FIELD);
 
@@ -57,10 +51,7 @@ public final class PkiComparer {
           "not_before_bound",
           "permit");
 
-  /**
-   * Maps the API path of each group of PKI settings to its storage key. Both are relative to the
-   * mount.
-   */
+  /** The API paths and the storage keys are both relative to the mount. */
   public static final Map<String, String> SETTINGS_KEYS_BY_API_PATH =
       Map.of("config/cluster", "config/cluster", "config/crl", "config/crl", "config/urls", "urls");
 
@@ -84,7 +75,6 @@ public final class PkiComparer {
         () -> engine.write(name, role));
   }
 
-  /** Converts stored PKI settings to the API's format. */
   public static JsonObject toApiSettings(JsonObject storedSettings) {
     JsonObject settings = storedSettings.deepCopy();
     // Omit empty strings. Vault stores unset URLs that way, but rejects them in a request.
@@ -103,10 +93,7 @@ public final class PkiComparer {
         .asSettings(name, engine);
   }
 
-  /**
-   * Compares a role in the running cluster ({@code current}) with the wanted role. Both must be in
-   * the API's format.
-   */
+  /** Compares two roles in the API's format. This may modify {@code current}. */
   public static Difference differenceOfRole(JsonObject current, JsonObject role) {
     // If the wanted signature_bits is 0, which lets Vault choose, treat a live value of 256 as
     // equal. Vault shows 0 as 256 while the role has no CA.
@@ -117,10 +104,7 @@ public final class PkiComparer {
         .differenceTo(current, State.DIFFERENT);
   }
 
-  /**
-   * Converts a stored role to its API form. Unknown fields are kept, so that the comparison with
-   * Vault's response reports those that Vault ignores.
-   */
+  /** Keeps unknown fields, so that the comparison reports those that Vault ignores. */
   public static JsonObject toApiRole(JsonObject stored) {
     JsonObject role = new JsonObject();
     for (String name : stored.keySet()) {
@@ -147,10 +131,7 @@ public final class PkiComparer {
     return role;
   }
 
-  /**
-   * Converts a stored Go {@code net.IPNet}, which has an address and a Base64-encoded mask, to CIDR
-   * notation.
-   */
+  /** Converts a stored Go {@code net.IPNet}: an address and a Base64-encoded mask. */
   private static String toCidr(JsonObject network) {
     byte[] mask = Base64.getDecoder().decode(Json.text(network, "Mask").orElse(""));
     return Json.text(network, "IP").orElse("") + "/" + new BigInteger(1, mask).bitCount();

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
-import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.merge.ItemRef;
 import vaultsnapshot.recovery.snapshot.Namespace;
@@ -29,10 +28,7 @@ public final class PkiIssuerChecks {
 
   private PkiIssuerChecks() {}
 
-  /**
-   * Returns whether a PKI engine in the snapshot has a private key with this name that no issuer
-   * uses yet. An unnamed key is matched by its ID.
-   */
+  /** Returns whether no issuer uses the private key with this name (or ID, if unnamed) yet. */
   public static boolean hasKeyWithoutIssuer(
       SnapshotMounts snapshot, NamespacedMount engine, String name) throws IOException {
     Namespace namespace = snapshot.namespaceContaining(engine);
@@ -46,10 +42,8 @@ public final class PkiIssuerChecks {
   }
 
   /**
-   * Finds the CAs in a snapshot that their parent CA has revoked in the running cluster since the
-   * snapshot.
+   * Finds the wanted CAs of a snapshot that their parent CA has revoked since then.
    *
-   * @param isWanted tests whether to check a CA, given its PKI engine and the CA
    * @return for each revoked CA, the current path of the PKI engine that revoked it
    */
   public static Map<ItemRef, String> findRevoked(
@@ -78,11 +72,10 @@ public final class PkiIssuerChecks {
     List<NamespacedMount> signers = pkiEngines(snapshot.all());
     Set<String> keys = new HashSet<>();
     for (NamespacedMount signer : signers) {
+      String prefix = snapshot.storagePrefixOf(signer);
       for (String serial : issuersBySerial.keySet()) {
-        keys.addAll(
-            List.of(
-                snapshot.storagePrefixOf(signer) + "certs/" + serial,
-                snapshot.storagePrefixOf(signer) + "revoked/" + serial));
+        keys.add(prefix + "certs/" + serial);
+        keys.add(prefix + "revoked/" + serial);
       }
     }
     Set<String> existingKeys = snapshot.snapshot().readRecords(keys).keySet();
@@ -108,12 +101,8 @@ public final class PkiIssuerChecks {
 
   private static boolean hasRevoked(LiveMount engine, String serial)
       throws IOException, InterruptedException {
-    Task<JsonObject> readCertificate =
-        () -> engine.api().read(engine.path() + "cert/" + serial).orElse(Json.of());
-    return FieldRules.isSet(
-        Task.runOrEmptyOnPermanentFailure(readCertificate)
-            .orElse(Json.of())
-            .get("revocation_time"));
+    JsonObject certificate = engine.api().readIfAllowed(engine.path() + "cert/" + serial);
+    return FieldRules.isSet(certificate.get("revocation_time"));
   }
 
   private static String nameOrId(JsonObject record) {

@@ -35,10 +35,7 @@ public record Policies(LiveMount systemMount, SourceAndTargetProducts products) 
   public static final String API_PREFIX = "policies/acl/";
   private static final String EXPIRATION = "expiration";
 
-  /**
-   * The fields of a stored policy that are either recovered (see {@link StoredPolicy}) or computed
-   * by the server. Any other field is reported as unsupported.
-   */
+  /** Fields that are recovered or computed by the server. Others are reported as unsupported. */
   private static final Set<String> KNOWN_FIELDS =
       Set.of(
           "Raw",
@@ -52,10 +49,7 @@ public record Policies(LiveMount systemMount, SourceAndTargetProducts products) 
           "Type",
           "Modified");
 
-  /**
-   * An ACL policy's storage record. Both products store the policy's text and whether it is a
-   * template. Only OpenBao has the other fields.
-   */
+  /** A policy's storage record. Only OpenBao has the fields after {@code Templated}. */
   record StoredPolicy(
       @SerializedName("Raw") String text,
       @SerializedName("Templated") Optional<Boolean> templated,
@@ -72,10 +66,7 @@ public record Policies(LiveMount systemMount, SourceAndTargetProducts products) 
     return pathOf(namespace, "").contains(path);
   }
 
-  /**
-   * Returns the policy names that are in {@code names} but not in {@code others}, in lower case.
-   * Vault ignores the case of policy names.
-   */
+  /** Converts the names to lower case, because Vault ignores the case of policy names. */
   public static Set<String> lowerCaseNamesNotIn(List<String> names, List<String> others) {
     Set<String> remainingNames = new HashSet<>();
     names.forEach(name -> remainingNames.add(new PolicyName(name).text()));
@@ -83,10 +74,7 @@ public record Policies(LiveMount systemMount, SourceAndTargetProducts products) 
     return remainingNames;
   }
 
-  /**
-   * Returns the two steps for one ACL policy: a check that it is unchanged since planning, and the
-   * write.
-   */
+  /** Returns a check that the policy is unchanged since planning, and its write. */
   public static List<WriteStep> steps(
       String namespace, PlannedChange change, WriteProbe probe, OperatorAccess operator) {
     String name = change.path().text().substring(pathOf(namespace, "").text().length());
@@ -99,10 +87,7 @@ public record Policies(LiveMount systemMount, SourceAndTargetProducts products) 
                 AccessGain.ofAttached(Set.of(name))));
   }
 
-  /**
-   * Converts stored ACL policies, keyed by name, into items and passes each to {@code receiver}.
-   * Skips the policies that the server manages itself.
-   */
+  /** Converts the stored policies, keyed by name, except those that the server manages. */
   public void forEachItem(Map<String, JsonObject> policies, Receiver<ApiItem> receiver)
       throws IOException, InterruptedException {
     for (Map.Entry<String, JsonObject> policy : policies.entrySet()) {
@@ -166,8 +151,7 @@ public record Policies(LiveMount systemMount, SourceAndTargetProducts products) 
       throws IOException, InterruptedException {
     Optional<JsonObject> live = systemMount.read(targetPath);
     if (live.isPresent()) {
-      // Convert the expiration to UTC for the comparison, because the server shows it in its own
-      // time zone.
+      // Compare the expiration in UTC, because the server shows it in its own time zone.
       Optional<Instant> expiration = Json.text(live.get(), EXPIRATION).flatMap(Policies::parseTime);
       live.get().addProperty(EXPIRATION, expiration.map(Instant::toString).orElse(""));
     }
@@ -179,8 +163,7 @@ public record Policies(LiveMount systemMount, SourceAndTargetProducts products) 
           live.isEmpty() ? Optional.of(-1L) : Json.wholeNumber(live.get(), "version");
       version.ifPresent(number -> body.addProperty("cas", number));
     }
-    // Always send the complete policy, not just the changed fields, because a write replaces all
-    // fields.
+    // Send the complete policy, because a write replaces all fields.
     LiveComparison comparison =
         new JsonItem(
                 wanted,

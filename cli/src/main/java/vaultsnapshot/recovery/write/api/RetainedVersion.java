@@ -78,10 +78,7 @@ public final class RetainedVersion {
     return isUseful ? Optional.of(retainedVersion) : Optional.empty();
   }
 
-  /**
-   * Returns a note that tells the user how to make this version current with {@code vault kv}
-   * commands: an undelete, a rollback, or both.
-   */
+  /** Returns the note with the {@code vault kv} commands that make this version current. */
   public Note adviceNote() {
     return new RetainedVersionValues(
             Long.toString(number),
@@ -103,7 +100,6 @@ public final class RetainedVersion {
     return new LiveSecretReader(engine, name);
   }
 
-  /** Returns the notice that this version was chosen by its date, not by the snapshot's value. */
   public Note chosenByDateNotice() {
     return PlanNotice.VERSION_CHOSEN_BY_DATE.note(
         number, secret.versions().createdTime(number).truncatedTo(ChronoUnit.SECONDS));
@@ -174,10 +170,7 @@ public final class RetainedVersion {
         && read(nextVersion).equals(expectedValue);
   }
 
-  /**
-   * Returns whether a value contains a number that Vault may have rounded. KV v2 rounds long
-   * numbers in its responses, so writing such a value back could change it.
-   */
+  /** KV v2 rounds long numbers in its responses, so writing them back could change them. */
   static boolean mayBeRounded(JsonElement value) {
     return switch (value) {
       case JsonObject object ->
@@ -195,7 +188,6 @@ public final class RetainedVersion {
     boolean isDone(SecretVersions currentVersions) throws IOException, InterruptedException;
   }
 
-  /** Returns a plan with the single write that makes this version's value current. */
   private WritePlan planOf(Difference difference, IoRunnable write, WriteCheck check) {
     FullPath path = new FullPath(engine.fullPath() + name);
     PlannedChange change =
@@ -225,13 +217,9 @@ public final class RetainedVersion {
   }
 
   private void rollBack(JsonObject value) throws IOException, InterruptedException {
-    long current = secret.versions().current();
-    engine
-        .api()
-        .write(
-            engine.path() + "data/" + name,
-            Json.of("options", Json.of("cas", current), "data", value),
-            value);
+    JsonObject options = Json.of("cas", secret.versions().current());
+    JsonObject body = Json.of("options", options, "data", value);
+    engine.api().write(engine.path() + "data/" + name, body, /* data= */ value);
   }
 
   /** Returns whether this version still has its data, and may differ from the current value. */
@@ -241,8 +229,7 @@ public final class RetainedVersion {
       return !value.equals(read(secret.versions().current()));
     }
     // Vault hides the data of a soft-deleted version. If a readable version has none, it is lost.
-    boolean isSoftDeleted = !secret.versions().isReadable(number);
-    return isSoftDeleted;
+    return !secret.versions().isReadable(number);
   }
 
   private Optional<JsonObject> read(long version) throws IOException, InterruptedException {

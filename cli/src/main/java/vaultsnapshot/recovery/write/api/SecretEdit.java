@@ -26,14 +26,9 @@ public final class SecretEdit {
 
   private final LiveSecretReader targetReader;
   private final LiveSecret secret;
-  private final List<String> chosenFields;
+  private final List<String> chosenFields; // Top-level fields only.
 
-  /**
-   * Reads the secret's metadata.
-   *
-   * @param chosenFields the top-level fields to replace, or an empty list to replace the whole
-   *     value
-   */
+  /** Reads the metadata. Without {@code chosenFields}, the edit replaces the whole value. */
   public SecretEdit(
       LiveSecretReader targetReader, JsonObject engineConfig, List<String> chosenFields)
       throws IOException, InterruptedException {
@@ -42,9 +37,7 @@ public final class SecretEdit {
     this.chosenFields = chosenFields;
   }
 
-  /**
-   * Returns the names of the fields that may have lost digits if KV v2's API returned this value.
-   */
+  /** Returns the fields that may have lost digits if KV v2's API returned this value. */
   public static List<String> possiblyRoundedFields(JsonObject value) {
     return value.keySet().stream()
         .filter(name -> RetainedVersion.mayBeRounded(value.get(name)))
@@ -70,9 +63,7 @@ public final class SecretEdit {
     return compare(source.data(), /* unroundedFields= */ chosenFields, notes);
   }
 
-  /**
-   * Compares with the value of one of the secret's own versions, which must have all chosen fields.
-   */
+  /** Compares with one of the secret's own versions, which must have all chosen fields. */
   public LiveComparison compareWithVersion(KvVersion version, JsonObject value)
       throws IOException, InterruptedException {
     SecretVersions versions = secret.versions();
@@ -121,7 +112,9 @@ public final class SecretEdit {
       throws IOException, InterruptedException {
     // Read the version that check-and-set will name, even if another has followed it.
     Optional<JsonObject> currentValue =
-        isVersioned() ? targetReader.read(secret.versions().current()) : targetReader.readCurrent();
+        secret.isVersioned()
+            ? targetReader.read(secret.versions().current())
+            : targetReader.readCurrent();
     if (currentValue.isEmpty() && !replacesWholeValue()) {
       return LiveComparison.withoutWrite(
           Difference.notWrittenBecause(ItemProblem.NO_CURRENT_VALUE.note()));
@@ -138,15 +131,11 @@ public final class SecretEdit {
     notes.addAll(sourceNotes);
     notes.addAll(roundingWarning(wantedValue, unroundedFields));
     Difference difference =
-        isVersioned()
+        secret.isVersioned()
             ? describeNewVersion(currentValue, notes)
             : describeKvV1Write(currentValue, notes);
     return new LiveComparison(
         difference.withFields(difference.state(), edits), () -> writeValue(wantedValue));
-  }
-
-  private boolean isVersioned() {
-    return targetReader.engine().isVersioned();
   }
 
   private JsonObject withChosenFields(JsonObject currentValue, JsonObject source) {
@@ -156,7 +145,7 @@ public final class SecretEdit {
   }
 
   private List<Note> roundingWarning(JsonObject wantedValue, List<String> unroundedFields) {
-    if (!isVersioned()) {
+    if (!secret.isVersioned()) {
       return List.of();
     }
     List<String> roundedFields =

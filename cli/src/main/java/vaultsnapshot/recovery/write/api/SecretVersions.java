@@ -16,10 +16,7 @@ import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.SideEffect;
 import vaultsnapshot.recovery.snapshot.kv.KvVersion;
 
-/**
- * The versions that a KV v2 secret's metadata lists in the running cluster, including deleted and
- * destroyed ones.
- */
+/** The versions in a live KV v2 secret's metadata, including deleted and destroyed ones. */
 final class SecretVersions {
   /** The maximum error in a snapshot's time, which is rounded to whole seconds. */
   private static final Duration MAX_ROUNDING_ERROR = Duration.ofMillis(500);
@@ -29,12 +26,7 @@ final class SecretVersions {
   private final long current;
   private final JsonObject versions;
 
-  /**
-   * Extracts the versions from a secret's metadata.
-   *
-   * @param metadata the response of the secret's metadata endpoint, or empty if the secret doesn't
-   *     exist
-   */
+  /** Parses a metadata response. If the secret doesn't exist, its current version is 0. */
   SecretVersions(Optional<JsonObject> metadata) {
     current = metadata.map(json -> json.get("current_version").getAsLong()).orElse(0L);
     versions = metadata.map(json -> json.getAsJsonObject("versions")).orElseGet(JsonObject::new);
@@ -73,8 +65,7 @@ final class SecretVersions {
 
   /**
    * Returns the version that was the newest at a snapshot's {@code time}. Returns empty if there
-   * was none, or if a version was written so close to that rounded time that the answer is
-   * ambiguous.
+   * was none, or if the rounding of that time makes the answer ambiguous.
    */
   Optional<Long> newestAt(Instant time) {
     List<Long> earlierVersions = writtenBefore(time.minus(MAX_ROUNDING_ERROR));
@@ -84,19 +75,12 @@ final class SecretVersions {
         : Optional.of(earlierVersions.getLast());
   }
 
-  /**
-   * Returns whether the version was certainly written before a snapshot's {@code time}, allowing
-   * for the rounding of that time.
-   */
+  /** Returns whether the version was certainly written before a snapshot's rounded time. */
   boolean existedAt(long version, Instant time) {
     return writtenBefore(time.minus(MAX_ROUNDING_ERROR)).contains(version);
   }
 
-  /**
-   * Returns whether the secret has a version with this number and exactly this creation time. The
-   * number alone doesn't identify a version, because secrets in other clusters and engines use the
-   * same numbers.
-   */
+  /** A number alone doesn't identify a version: other clusters and engines use it too. */
   boolean hasVersionCreatedAt(long version, Instant createdAt) {
     return has(version) && createdTime(version).equals(createdAt);
   }

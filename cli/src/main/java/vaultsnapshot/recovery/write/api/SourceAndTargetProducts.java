@@ -6,15 +6,9 @@ import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.snapshot.products.ProductOptions;
 
-/**
- * Whether a snapshot was written by OpenBao or HashiCorp Vault, and which of the two the running
- * cluster is.
- */
+/** Whether the snapshot's server and the running cluster are OpenBao or HashiCorp Vault. */
 public record SourceAndTargetProducts(boolean isSourceOpenBao, boolean isTargetOpenBao) {
-  /**
-   * Returns a note for each option of a stored item that is lost because the running cluster is the
-   * other product (Vault or OpenBao), which doesn't support it.
-   */
+  /** Returns a note for each option of a stored item that only the other product supports. */
   public List<Note> lostOptionNotes(ProductOptions.EntryKind entryKind, JsonObject stored) {
     return isSourceOpenBao == isTargetOpenBao
         ? List.of()

@@ -42,12 +42,7 @@ public final class SystemComparer {
         systemMount.read(name));
   }
 
-  /**
-   * Compares a stored rate limit quota with the running cluster.
-   *
-   * @param path the Vault path that the quota should apply to, as the API's {@code path} field
-   *     expects it
-   */
+  /** Compares a stored rate limit quota, which should apply to the Vault path {@code path}. */
   public static LiveComparison compareQuota(
       LiveMount systemMount, String name, JsonObject stored, String path)
       throws IOException, InterruptedException {
@@ -66,10 +61,7 @@ public final class SystemComparer {
         body -> RateLimits.writeQuota(systemMount.api(), systemMount.path() + name, body));
   }
 
-  /**
-   * Converts a stored quota to its API form, which has one path field instead of three, and
-   * durations in seconds.
-   */
+  /** In the API, a quota has one path field instead of three, and durations in seconds. */
   private static JsonItem toQuotaItem(JsonObject stored, String path) {
     JsonObject quotaFields = stored.deepCopy();
     quotaFields

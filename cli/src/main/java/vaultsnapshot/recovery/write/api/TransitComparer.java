@@ -46,10 +46,7 @@ public final class TransitComparer {
 
   private TransitComparer() {}
 
-  /**
-   * Returns the {@code policy} object of a transit key backup, which holds the key's settings and
-   * versions, but not its archive of older versions.
-   */
+  /** Returns the key's settings and versions, without its archive of older versions. */
   public static JsonObject policyOf(JsonObject backup) {
     return Json.objectOrEmpty(backup, "policy");
   }
@@ -76,7 +73,7 @@ public final class TransitComparer {
       problems.add(ItemProblem.NEEDS_EXACT.note(flag));
     }
     // Compare only the settings that the running server has. Settings that exist in only one of
-    // Vault and OpenBao are reported separately, by Products.lostOptionNotes.
+    // Vault and OpenBao are reported separately, by SourceAndTargetProducts.
     wanted.keySet().retainAll(live.keySet());
     JsonItem item = new JsonItem(wanted, FieldRules.forApiFormat());
     Difference difference = item.differenceTo(live, State.DIFFERENT).withProblems(problems);
@@ -95,7 +92,6 @@ public final class TransitComparer {
     return settings;
   }
 
-  /** Returns whether the live key is the snapshot's key, and still has all of its versions. */
   private static boolean isSameKeyWithAllVersions(
       LiveMount engine, String keyPath, JsonObject live, JsonObject policy)
       throws IOException, InterruptedException {
@@ -115,10 +111,7 @@ public final class TransitComparer {
     return looksSame && !hasOtherHmacKey(engine, keyPath, policy);
   }
 
-  /**
-   * Returns whether this is one of OpenBao's external keys. They must be compared differently,
-   * because OpenBao shows no creation times for their versions.
-   */
+  /** OpenBao shows no creation times for an external key, so it is compared differently. */
   private static boolean isExternal(JsonObject key) {
     return Json.text(key, "type").equals(Optional.of("external-key"));
   }
@@ -185,10 +178,7 @@ public final class TransitComparer {
     engine.api().write(operationPath(engine, "restore/", keyPath), body, body);
   }
 
-  /**
-   * Updates a transit key's settings. OpenBao's {@code soft_deleted} flag isn't part of the key's
-   * configuration, and is set and cleared through separate endpoints.
-   */
+  /** OpenBao's {@code soft_deleted} flag isn't part of the config, and has its own endpoints. */
   private static void configure(LiveMount engine, String keyPath, JsonObject changes)
       throws IOException, InterruptedException {
     Optional<Boolean> softDeleted = Json.flag(changes, SOFT_DELETED);

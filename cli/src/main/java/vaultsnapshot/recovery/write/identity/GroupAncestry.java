@@ -19,12 +19,7 @@ import vaultsnapshot.recovery.write.api.Policies;
  * @param policies the policies of all those groups
  */
 record GroupAncestry(Set<String> groupIds, Set<String> policies) {
-  /**
-   * Collects a group's ancestors and their policies by following the parent groups.
-   *
-   * @param statesOfGroup returns all states of a group to consider, given its ID, for example its
-   *     states before and after the run. The result is their union
-   */
+  /** Collects the ancestors in all given states of each group, such as before and after a run. */
   static GroupAncestry of(String groupId, Function<String, Stream<Identity>> statesOfGroup) {
     Set<String> groupIds = new HashSet<>();
     List<String> policies = new ArrayList<>();

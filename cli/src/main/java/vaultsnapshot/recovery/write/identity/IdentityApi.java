@@ -9,29 +9,18 @@ import vaultsnapshot.recovery.write.api.LiveMount;
 
 /** The API of one {@code identity/} mount. Paths are relative to the mount. */
 interface IdentityApi {
-  /**
-   * Reads an entity or a group.
-   *
-   * @param path the path relative to the mount, such as {@code group/name/dev} or {@code
-   *     entity/id/ID}
-   */
+  /** Reads an entity or a group, such as {@code group/name/dev} or {@code entity/id/ID}. */
   Optional<JsonObject> read(String path) throws IOException, InterruptedException;
 
   List<String> listEntityIds() throws IOException, InterruptedException;
 
-  /**
-   * Creates or updates an entity, a group or an alias.
-   *
-   * @param sensitiveFields the part of {@code body} that no error message may contain
-   */
+  /** Writes an entity, group or alias. Errors never quote {@code sensitiveFields}. */
   void write(String path, JsonObject body, JsonObject sensitiveFields)
       throws IOException, InterruptedException;
 
   void delete(String path) throws IOException, InterruptedException;
 
-  /**
-   * The implementation that sends requests to an {@code identity/} mount of the running cluster.
-   */
+  /** Sends requests to the running cluster. The task supplies a client for each request. */
   record Live(Task<LiveMount> mount) implements IdentityApi {
     @Override
     public Optional<JsonObject> read(String path) throws IOException, InterruptedException {

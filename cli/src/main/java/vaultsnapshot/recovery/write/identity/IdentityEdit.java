@@ -22,17 +22,13 @@ import vaultsnapshot.recovery.write.api.Policies;
 record IdentityEdit(Optional<Identity> current, Identity wanted) {
   static final FieldRules RULES = FieldRules.forApiFormat().showValues("policies aliases");
 
-  /**
-   * The fields whose whole value is compared and reverted. Memberships aren't among them, because
-   * they are added and removed individually.
-   */
+  /** All fields except the memberships, which are added and removed individually. */
   static final List<String> WHOLE_VALUE_FIELDS =
       List.of("name", "disabled", "policies", "metadata", "aliases", "custom_metadata");
 
   /**
-   * Converts a write that the merge wants into an edit. If the merge wants to delete an entity or
-   * group, the edit only removes its aliases and memberships, because the API can't show everything
-   * that depends on an entity.
+   * If the merge wants to delete an entity or group, the edit only removes its aliases and
+   * memberships, because the API can't show everything that depends on an entity.
    */
   static IdentityEdit of(WantedWrite.EntityOrGroup write) {
     return new IdentityEdit(
@@ -76,10 +72,7 @@ record IdentityEdit(Optional<Identity> current, Identity wanted) {
     return !lostPolicies().isEmpty();
   }
 
-  /**
-   * Returns the policies that this entity or group loses and whose text the run also rewrites. They
-   * must be detached before their text changes.
-   */
+  /** Returns the lost policies that must be detached before the run rewrites their text. */
   Set<String> lostRewrittenPolicies(Predicate<String> isRewritten) {
     return lostPolicies().stream().filter(isRewritten).collect(Collectors.toSet());
   }

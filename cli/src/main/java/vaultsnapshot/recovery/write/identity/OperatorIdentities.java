@@ -1,12 +1,15 @@
 package vaultsnapshot.recovery.write.identity;
 
+import static vaultsnapshot.recovery.apply.OperatorAccessChange.Kind.GAINS_POLICY;
+import static vaultsnapshot.recovery.apply.OperatorAccessChange.Kind.LOSES_POLICY;
+
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import vaultsnapshot.recovery.apply.OperatorAccessChange;
 import vaultsnapshot.recovery.apply.Phase;
 import vaultsnapshot.recovery.merge.Membership;
@@ -21,14 +24,9 @@ import vaultsnapshot.recovery.write.api.OperatorAccess;
 final class OperatorIdentities {
   private final OperatorAccess access;
   private final List<IdentityEdit> operatorEdits;
-  private final Predicate<String> isRewritten;
+  private final Predicate<String> isRewritten; // Whether the run writes the policy with a name.
   private final boolean rewritesPolicyOrLeavesGroup;
 
-  /**
-   * Finds the edits that affect the operator's own entity and groups.
-   *
-   * @param isRewritten tests whether the run writes the ACL policy with a given name
-   */
   OperatorIdentities(
       OperatorAccess access, Collection<IdentityEdit> edits, Predicate<String> isRewritten) {
     this.access = access;
@@ -42,15 +40,10 @@ final class OperatorIdentities {
     this.rewritesPolicyOrLeavesGroup = rewritesOperatorPolicy || leavesGroup;
   }
 
-  /** Returns whether an edit may change the operator's entity or one of its groups. */
   boolean mayAffectOperator(IdentityEdit edit) {
     return edit.current().filter(access::mayBeEntityOrGroup).isPresent();
   }
 
-  /**
-   * Returns whether the member in this membership is the operator's entity or one of the operator's
-   * groups.
-   */
   boolean isOperatorMembership(Membership membership) {
     return access.isEntityOrGroupId(membership.memberId());
   }
@@ -113,11 +106,7 @@ final class OperatorIdentities {
         source.lostRewrittenPolicies(isRewritten), target.gainedPolicies());
   }
 
-  /**
-   * Returns whether, when a policy moves between two of the operator's groups, the group that loses
-   * it ({@code source}) gets the early update instead of the group that gains it. That is the case
-   * if the losing group also gains policies, while the gaining group has none to detach.
-   */
+  /** Returns whether the group that loses a moved policy gets the early update. */
   private boolean losingGroupGoesFirst(IdentityEdit source, IdentityEdit target) {
     return gainsPolicies(source) && !mustDetach(target);
   }
@@ -126,26 +115,19 @@ final class OperatorIdentities {
     return !edit.gainedPolicies().isEmpty();
   }
 
-  /** Returns whether an entity or group loses a policy whose text the run rewrites. */
   private boolean mustDetach(IdentityEdit edit) {
     return !edit.lostRewrittenPolicies(isRewritten).isEmpty();
   }
 
   List<OperatorAccessChange> accessChanges(
-      IdentityEdit edit, Set<String> gainedPolicies, Set<String> lostPolicies) {
+      IdentityEdit edit, Set<String> gained, Set<String> lost) {
     if (!mayAffectOperator(edit)) {
       return List.of();
     }
-    return Stream.concat(
-            gainedPolicies.stream()
-                .map(name ->
-                    new OperatorAccessChange(
-                        edit.id(), OperatorAccessChange.Kind.GAINS_POLICY, name)),
-            lostPolicies.stream()
-                .map(name ->
-                    new OperatorAccessChange(
-                        edit.id(), OperatorAccessChange.Kind.LOSES_POLICY, name)))
-        .toList();
+    List<OperatorAccessChange> changes = new ArrayList<>();
+    gained.forEach(name -> changes.add(new OperatorAccessChange(edit.id(), GAINS_POLICY, name)));
+    lost.forEach(name -> changes.add(new OperatorAccessChange(edit.id(), LOSES_POLICY, name)));
+    return changes;
   }
 
   List<OperatorAccessChange> accessChanges(

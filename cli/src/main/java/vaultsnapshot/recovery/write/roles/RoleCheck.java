@@ -38,8 +38,7 @@ record RoleCheck(RoleKind kind, String name, boolean isOpenBao, boolean keepsCas
         // The API joins an LDAP user's groups with commas, so these names can't be read back.
         && Json.texts(role, "groups").stream()
             .noneMatch(group -> group.isEmpty() || group.contains(","))
-        // Reject malformed CIDRs, because the server stores them in quotes and adds more quotes
-        // with each write.
+        // The server stores a malformed CIDR in quotes, and adds more quotes with each write.
         && Json.texts(role, "token_bound_cidrs").stream()
             .allMatch(cidr -> cidr.matches("[0-9a-f.:/]+"));
   }

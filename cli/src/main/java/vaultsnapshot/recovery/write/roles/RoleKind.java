@@ -16,9 +16,7 @@ enum RoleKind {
       "auth/approle",
       "role/",
       "role/",
-      """
-      policies period bind_secret_id secret_id_num_uses secret_id_ttl secret_id_bound_cidrs\
-      """,
+      "policies period bind_secret_id secret_id_num_uses secret_id_ttl secret_id_bound_cidrs",
       /* credentialFields= */ "role_id hmac_key lower_case_role_name secret_id_prefix",
       /* serverFilledFields= */ "bind_secret_id"),
   USERPASS(
@@ -107,10 +105,7 @@ enum RoleKind {
       /* credentialFields= */ "",
       /* serverFilledFields= */ "role_version key_type ttl max_ttl algorithm_signer not_before_duration openbao:issuer_ref");
 
-  /**
-   * The writable token fields that the roles of all auth methods have, except those of the token
-   * store.
-   */
+  /** The token fields that the roles of all auth methods have, except the token store's. */
   private static final String TOKEN_FIELDS =
       """
       token_bound_cidrs token_explicit_max_ttl token_max_ttl token_no_default_policy
@@ -157,10 +152,7 @@ enum RoleKind {
     this.isUserOrGroupMapping = false;
   }
 
-  /**
-   * Returns the kind of role that a storage record holds, given its storage key relative to the
-   * mount. Returns empty if the record isn't a supported role.
-   */
+  /** Returns the kind of the role at a mount-relative storage key, if it is supported. */
   static Optional<RoleKind> of(Mount mount, String key) {
     return Stream.of(values())
         .filter(kind -> ItemTable.kindOf(mount).matches(kind.mountTypeRegex))
@@ -168,10 +160,7 @@ enum RoleKind {
         .findFirst();
   }
 
-  /**
-   * Returns a role's API path, relative to its namespace. Token roles don't use their mount's path,
-   * because they are stored under {@code sys/} but served under {@code auth/token/}.
-   */
+  /** Token roles are stored under {@code sys/}, but served under {@code auth/token/}. */
   String apiPath(Mount mount, String role) {
     return (this == TOKEN ? "" : mount.path()) + apiPrefix + role;
   }
@@ -213,10 +202,7 @@ enum RoleKind {
         .toList();
   }
 
-  /**
-   * Returns whether a field is the deprecated equivalent of a {@code token_*} field, as {@code
-   * policies} is of {@code token_policies}.
-   */
+  /** For example, {@code policies} is the deprecated equivalent of {@code token_policies}. */
   boolean isDeprecated(String field) {
     return writableFields().contains("token_" + field);
   }

@@ -42,15 +42,11 @@ final class StoredRole {
 
   private StoredRole() {}
 
-  /**
-   * Converts a role's storage record to the API's format. Returns empty if the API can't express
-   * one of its values.
-   */
+  /** Returns empty if the API can't express one of the record's values. */
   static Optional<JsonObject> toApiFormat(RoleKind kind, JsonObject record) {
     JsonObject flatRecord = record.deepCopy();
     if (kind == RoleKind.DATABASE) {
-      // Ignore the stored name, because Vault 2.0 stores it only when a role is updated, not when
-      // it is created.
+      // Ignore the name, because Vault 2.0 stores it when a role is updated, but not created.
       flatRecord.remove("name");
       if (flatRecord.remove("statements") instanceof JsonObject statements) {
         statements.asMap().forEach((name, value) -> flatRecord.add(name + "_statements", value));
