@@ -109,8 +109,8 @@ public record BackupStack(
   }
 
   /**
-   * Returns whether the stack is known to come from another template. A stack without parameters
-   * must have been deployed to count, because ours has none until its first change set runs.
+   * Returns whether the stack is known to come from another template. Ours has no parameters until
+   * its first change set runs, so a lack of them only counts after a deployment.
    */
   public boolean isFromOtherTemplate() {
     return !usesOurTemplate()

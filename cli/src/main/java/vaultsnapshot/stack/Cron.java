@@ -102,7 +102,7 @@ record Cron(
   }
 
   private boolean matchesDay(LocalDate day) {
-    int weekday = day.getDayOfWeek().getValue() % 7 + 1;
+    int weekday = day.getDayOfWeek().getValue() % 7 + 1; // Java counts from Monday.
     return daysOfMonth.contains(day.getDayOfMonth())
         && months.contains(day.getMonthValue())
         && weekdays.contains(weekday);

@@ -79,7 +79,7 @@ public record DeployedFunction(BackupStack stack, String name, Consumer<String> 
     }
   }
 
-  /** Adds the cause if it is reserved concurrency, for which Lambda only says "Rate Exceeded". */
+  /** Explains a limit on reserved concurrency, for which Lambda only says "Rate Exceeded". */
   private ExplainedException withThrottlingHint(ExplainedException failure) {
     if (failure.getCause() instanceof TooManyRequestsException error
         && (error.reason() == ThrottleReason.RESERVED_FUNCTION_CONCURRENT_INVOCATION_LIMIT_EXCEEDED

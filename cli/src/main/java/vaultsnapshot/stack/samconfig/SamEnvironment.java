@@ -27,8 +27,8 @@ public final class SamEnvironment {
   public static final String OVERRIDES_KEY = "parameter_overrides";
 
   /**
-   * Matches one parameter in {@code parameter_overrides}, in either syntax that SAM accepts: {@code
-   * Name=value} or {@code ParameterKey=Name,ParameterValue=value}.
+   * Matches {@code Name=value} or {@code ParameterKey=Name,ParameterValue=value}, the two forms
+   * that SAM accepts. Group 1 is the name, and group 2 the value with any quotes.
    */
   private static final Pattern PARAMETER_PATTERN =
       Pattern.compile(
@@ -58,12 +58,14 @@ public final class SamEnvironment {
           name
               + " can't be read. Run this command in the directory that contains template.yaml and samconfig.toml.");
     }
-    String text =
-        Files.size(file) > MAX_BYTES ? "\0" : TextDecoder.decode(Files.readAllBytes(file));
-    if (text.contains("\0") || text.contains("\uFFFD")) {
-      throw new InvalidInputException(name + " must be a UTF-8 text file of at most 1 MB.");
+    if (Files.size(file) <= MAX_BYTES) {
+      String text = TextDecoder.decode(Files.readAllBytes(file));
+      boolean isBinary = text.contains("\0") || text.contains("\uFFFD");
+      if (!isBinary) {
+        return new SamEnvironment(file, new Toml(name, text), DEFAULT_NAME);
+      }
     }
-    return new SamEnvironment(file, new Toml(name, text), DEFAULT_NAME);
+    throw new InvalidInputException(name + " must be a UTF-8 text file of at most 1 MB.");
   }
 
   /**
@@ -141,7 +143,7 @@ public final class SamEnvironment {
     return Stream.of(
             setting("role_arn").orElse(""), parameters().getOrDefault(BOUNDARY_ARN_PARAMETER, ""))
         .flatMap(arn -> Arn.tryFromString(arn).flatMap(Arn::accountId).stream())
-        .filter(account -> !account.equals("aws"))
+        .filter(account -> !account.equals("aws")) // An AWS managed policy has no account.
         .findFirst();
   }
 
@@ -245,11 +247,12 @@ public final class SamEnvironment {
   private List<Token> overrideTokens() throws InvalidInputException {
     List<Token> tokens = valueTokens(OVERRIDES_KEY).orElse(List.of());
     for (Token token : tokens) {
-      if (!"s[,]".contains(token.kind()) || token.text().startsWith("file://")) {
+      boolean isStringOrList = token.isString() || token.isListPunctuation();
+      if (!isStringOrList || token.text().startsWith("file://")) {
         throw toml.lineError(token.start(), "must list the parameters as \"Name=value\"");
       }
     }
-    return tokens.stream().filter(token -> token.kind().equals("s")).toList();
+    return tokens.stream().filter(Token::isString).toList();
   }
 
   /** A new setting goes into the global table, which applies to all SAM commands. */
@@ -290,6 +293,7 @@ public final class SamEnvironment {
     if (isTable(OVERRIDES_KEY)) {
       return withToml(toml.withValue(parameterPath(name), Toml.quote(unquote(value))));
     }
+    // Replace the last occurrence, which is the one that SAM uses.
     for (Token stringToken : overrideTokens().reversed()) {
       String text = stringToken.text();
       for (MatchResult match : PARAMETER_PATTERN.matcher(text).results().toList().reversed()) {
@@ -310,7 +314,8 @@ public final class SamEnvironment {
       throws InvalidInputException {
     List<Token> tokens = valueTokens(OVERRIDES_KEY).orElseThrow();
     Token lastToken = tokens.getLast();
-    if (tokens.size() == 1) {
+    boolean isSingleString = tokens.size() == 1; // Otherwise, it is a list.
+    if (isSingleString) {
       // Match the existing syntax, because SAM can't mix Name=value and ParameterKey= in one
       // string. SAM ignores a line break at the end, but would add it to the last value if more
       // followed.
@@ -323,7 +328,7 @@ public final class SamEnvironment {
     }
     Token previousToken = tokens.get(tokens.size() - 2);
     String line = "  " + Toml.quote(name + "=" + value) + "," + toml.lineBreak();
-    String comma = "[,".contains(previousToken.kind()) ? "" : ",";
+    String comma = List.of("[", ",").contains(previousToken.source()) ? "" : ",";
     String comments = fileText().substring(previousToken.end(), lastToken.start());
     return withToml(
         toml.withReplacedRange(

@@ -12,6 +12,8 @@ import vaultsnapshot.stack.samconfig.Toml.Token;
 public final class SamTags {
   private static final String KEY = "tags";
   private static final String QUOTED = "\"[^\"]*+\"|'[^']*+'";
+
+  /** Matches one of several tags in a string, such as {@code a=b} or {@code "c d"="e f"}. */
   private static final Pattern PAIR =
       Pattern.compile("(" + QUOTED + "|[^\\s=\"']++)=(" + QUOTED + "|[^\\s\"']*+)(?!\\S)");
 
@@ -25,9 +27,9 @@ public final class SamTags {
     }
     Map<String, String> tags = new LinkedHashMap<>();
     for (Token token : environment.valueTokens(KEY).orElse(List.of())) {
-      if (token.kind().equals("s")) {
+      if (token.isString()) {
         tags.putAll(parse(token.text()).orElseThrow(() -> unreadableTagsError(environment)));
-      } else if (!"[,]".contains(token.kind())) {
+      } else if (!token.isListPunctuation()) {
         throw unreadableTagsError(environment);
       }
     }
@@ -46,7 +48,8 @@ public final class SamTags {
         .results()
         .forEach(
             pair -> tags.put(unquoteAndUnescape(pair.group(1)), unquoteAndUnescape(pair.group(2))));
-    return PAIR.matcher(text).replaceAll("").isBlank() ? Optional.of(tags) : Optional.empty();
+    String unparsedText = PAIR.matcher(text).replaceAll("");
+    return unparsedText.isBlank() ? Optional.of(tags) : Optional.empty();
   }
 
   private static String unquoteAndUnescape(String text) {

@@ -45,6 +45,14 @@ public final class Toml {
 
   /** A string, a word, or punctuation such as a bracket. */
   public record Token(int start, int end, String source) {
+    boolean isString() {
+      return kind().equals("s");
+    }
+
+    boolean isListPunctuation() {
+      return List.of("[", ",", "]").contains(source);
+    }
+
     /** Returns s for a string, w for a word, or the punctuation character itself. */
     public String kind() {
       return source.substring(0, 1).replaceAll("[\\w+:-]", "w").replaceAll("[\"']", "s");
@@ -52,7 +60,7 @@ public final class Toml {
 
     /** For a string, removes the quotes and resolves the escapes. */
     String text() {
-      return kind().equals("s") ? TomlStrings.unquote(source) : source;
+      return isString() ? TomlStrings.unquote(source) : source;
     }
   }
 

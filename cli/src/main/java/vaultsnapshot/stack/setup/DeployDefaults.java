@@ -43,7 +43,8 @@ public final class DeployDefaults {
   private static boolean hasUniqueS3Prefix(SamEnvironment environment)
       throws InvalidInputException {
     Optional<String> prefix = environment.setting("s3_prefix");
-    return !prefix.orElse("").matches("|vault-snapshot(-staging)?")
+    return prefix.isPresent()
+        && !prefix.get().matches("vault-snapshot(-staging)?")
         && environment.environmentsThatAreSetUp().stream()
             .noneMatch(other -> other.setting("s3_prefix").equals(prefix));
   }

@@ -67,6 +67,7 @@ public record InheritedSettings(
     Map<String, String> values = customValues(source);
     values.keySet().removeAll(alreadySetNames);
     values.forEach((name, value) -> {
+      // The permissions boundary is the only template parameter that is inherited.
       if (name.equals("s3_prefix")
           || (parameterNames.contains(name)
               && !name.equals(SamEnvironment.BOUNDARY_ARN_PARAMETER))) {

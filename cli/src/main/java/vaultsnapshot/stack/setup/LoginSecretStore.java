@@ -87,7 +87,8 @@ record LoginSecretStore(AwsAccount account, String id) {
   ClusterSecret read(InputProblems problems) throws ExplainedException {
     GetSecretValueResponse response =
         call("GetSecretValue", client -> client.getSecretValue(request -> request.secretId(id)));
-    return ClusterSecret.parse(SecretStore.secretText(response), key -> key, problems);
+    return ClusterSecret.parse(
+        SecretStore.secretText(response), /* displayNameOf= */ key -> key, problems);
   }
 
   /** Creates the secret, and returns its ARN. Fails if the secret exists. */

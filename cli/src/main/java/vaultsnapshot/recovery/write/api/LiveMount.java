@@ -14,13 +14,12 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 import vaultsnapshot.vault.DataApi;
 
 /**
- * A secrets engine or auth method of the running cluster.
+ * An API client for a secrets engine or auth method of the running cluster.
  *
  * @param api the API client for the mount's namespace
  * @param path the mount's path within its namespace, with a trailing slash
- * @param tableEntry the mount's type, UUID and configuration, from an API response or from a
- *     snapshot's mount table
- * @param exists whether the mount exists, or false if the run must enable it first
+ * @param tableEntry the mount's type, UUID and configuration, from the API or from a snapshot
+ * @param exists whether the mount existed at planning time. If not, the run enables it first
  */
 public record LiveMount(DataApi api, String path, JsonObject tableEntry, boolean exists) {
   /**

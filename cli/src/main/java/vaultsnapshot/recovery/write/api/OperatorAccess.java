@@ -47,7 +47,7 @@ public record OperatorAccess(TokenStatus token, Optional<List<String>> groupIds)
   }
 
   public Set<String> policies() {
-    return Policies.lowerCaseNamesNotIn(List.copyOf(token.allPolicies()), List.of());
+    return Policies.lowerCaseNames(token.allPolicies());
   }
 
   /** Returns whether this is the ID of the token's entity, or of one of its known groups. */
@@ -82,7 +82,7 @@ public record OperatorAccess(TokenStatus token, Optional<List<String>> groupIds)
           api.inNamespace(namespace())
               .readIfAllowed((isEntity ? "identity/entity/id/" : "identity/group/id/") + id);
       if (!identity.isEmpty()) {
-        policies.put(id, Policies.lowerCaseNamesNotIn(Json.texts(identity, "policies"), List.of()));
+        policies.put(id, Policies.lowerCaseNames(Json.texts(identity, "policies")));
         parents.put(
             id,
             Set.copyOf(Json.texts(identity, isEntity ? "direct_group_ids" : "parent_group_ids")));

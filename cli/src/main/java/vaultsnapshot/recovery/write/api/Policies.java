@@ -5,6 +5,7 @@ import com.google.gson.annotations.SerializedName;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -66,11 +67,16 @@ public record Policies(LiveMount systemMount, SourceAndTargetProducts products) 
     return pathOf(namespace, "").contains(path);
   }
 
-  /** Converts the names to lower case, because Vault ignores the case of policy names. */
+  /** Vault ignores the case of policy names. */
+  public static Set<String> lowerCaseNames(Collection<String> names) {
+    Set<String> lowerCaseNames = new HashSet<>();
+    names.forEach(name -> lowerCaseNames.add(new PolicyName(name).text()));
+    return lowerCaseNames;
+  }
+
   public static Set<String> lowerCaseNamesNotIn(List<String> names, List<String> others) {
-    Set<String> remainingNames = new HashSet<>();
-    names.forEach(name -> remainingNames.add(new PolicyName(name).text()));
-    others.forEach(name -> remainingNames.remove(new PolicyName(name).text()));
+    Set<String> remainingNames = lowerCaseNames(names);
+    remainingNames.removeAll(lowerCaseNames(others));
     return remainingNames;
   }
 

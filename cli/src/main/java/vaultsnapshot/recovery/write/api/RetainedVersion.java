@@ -66,7 +66,7 @@ public final class RetainedVersion {
         || versions.isDestroyed(number.get())) {
       return Optional.empty();
     }
-    if (secret.currentLimits().expiryNote().isPresent()) {
+    if (secret.expiresNewVersions()) {
       // Vault would delete the recovered version again.
       return Optional.empty();
     }
@@ -219,7 +219,7 @@ public final class RetainedVersion {
   private void rollBack(JsonObject value) throws IOException, InterruptedException {
     JsonObject options = Json.of("cas", secret.versions().current());
     JsonObject body = Json.of("options", options, "data", value);
-    engine.api().write(engine.path() + "data/" + name, body, /* data= */ value);
+    engine.api().write(engine.path() + "data/" + name, body, value);
   }
 
   /** Returns whether this version still has its data, and may differ from the current value. */

@@ -57,6 +57,7 @@ public final class SecretComparer {
     Difference difference =
         undeletes ? liveSecret.describeUndelete() : describeWrite(value, settingsDifference);
     difference = difference.withOmissions(settingsDifference.omissions());
+    // For an existing KV v2 secret, the hash lets the run detect a write since planning.
     if (liveSecret.hasMetadata() && difference.state() != State.SAME) {
       boolean keepsHistory =
           settingsDifference.state() == State.SAME && (undeletes || writeKeepsCurrentVersion());
@@ -74,10 +75,11 @@ public final class SecretComparer {
     boolean isCurrentVersion =
         liveSecret.findMatchingVersion(wanted).equals(Optional.of(versions.current()));
     // A secret with its own delete_version_after gets a new version, even if the mount turns expiry
-    // off. Existing saved plans say so, and an undelete would make them outdated.
+    // off. Plans saved by earlier releases have that write, and must still match.
     return selectedBy == SelectedBy.EXACT_PATH
         && isCurrentVersion
-        && KvVersionLimits.versionLifetime(wanted.settings(), Json.of()).isEmpty()
+        && KvVersionLimits.versionLifetime(wanted.settings(), /* engineConfig= */ Json.of())
+            .isEmpty()
         && liveSecret.canUndelete();
   }
 
@@ -86,6 +88,7 @@ public final class SecretComparer {
         || liveSecret.surelyKeepsCurrentVersion(liveSecret.currentLimits());
   }
 
+  /** Makes the write that {@link #describeWrite} predicts, so change the two together. */
   private void write(Optional<JsonElement> comparedValue) throws IOException, InterruptedException {
     boolean needsVersion =
         !liveSecret.isVersioned()
@@ -126,9 +129,9 @@ public final class SecretComparer {
 
   /** Describes a secret with the wanted value, whose settings or deletion time may still differ. */
   private Difference describeSameValue(List<FieldDiff> changedSettings) {
-    List<Note> notes = new ArrayList<>();
-    limits.loweredLimitWarning(versions.count()).ifPresent(notes::add);
-    boolean keepsSettings = changedSettings.isEmpty() && notes.isEmpty();
+    Optional<Note> limitWarning = limits.loweredLimitWarning(versions.count());
+    boolean keepsSettings = changedSettings.isEmpty() && limitWarning.isEmpty();
+    List<Note> notes = new ArrayList<>(limitWarning.stream().toList());
 
     Optional<Instant> deletionTime = unwantedDeletionTime();
     if (newVersionStopsDeletion()) {

@@ -13,7 +13,7 @@ import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.items.Quotas;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
-/** Compares and writes the stored items below {@code sys/}. */
+/** Compares the stored items below {@code sys/}. Each result includes the item's write. */
 public final class SystemComparer {
   private SystemComparer() {}
 
@@ -30,16 +30,13 @@ public final class SystemComparer {
     if (name.startsWith(Quotas.PREFIX)) {
       return compareQuota(systemMount, name, stored, Quotas.limitedPathOf(stored));
     }
-    // Only HashiCorp Vault's password policies have entropy_source. There, its absence from a
-    // response means unset. In OpenBao, it means unsupported.
-    List<String> fieldsAbsentWhenUnset =
+    // What remains are password policies and the quota settings. Only HashiCorp Vault has
+    // entropy_source: its absence from a response means unset there, but unsupported in OpenBao.
+    List<String> absentWhenUnset =
         products.isTargetOpenBao() ? List.of() : List.of("entropy_source");
-    return compare(
-        systemMount,
-        name,
-        new JsonItem(stored, FieldRules.forApiFormat().markPolicyText("policy"))
-            .withFieldsAbsentWhenUnset(fieldsAbsentWhenUnset),
-        systemMount.read(name));
+    FieldRules rules = FieldRules.forApiFormat().markPolicyText("policy");
+    JsonItem wanted = new JsonItem(stored, rules).withFieldsAbsentWhenUnset(absentWhenUnset);
+    return compareItem(systemMount, name, wanted, systemMount.read(name));
   }
 
   /** Compares a stored rate limit quota, which should apply to the Vault path {@code path}. */
@@ -50,14 +47,15 @@ public final class SystemComparer {
     // Treat an empty group_by as the default. Vault shows the default as an empty string after the
     // quota's mount has been moved.
     live.ifPresent(quota -> quota.asMap().remove("group_by", new JsonPrimitive("")));
-    return compare(systemMount, name, toQuotaItem(stored, path), live);
+    return compareItem(systemMount, name, toQuotaItem(stored, path), live);
   }
 
-  private static LiveComparison compare(
+  /** The write suits any item: {@code writeQuota} only adds a retry without one quota field. */
+  private static LiveComparison compareItem(
       LiveMount systemMount, String name, JsonItem wanted, Optional<JsonObject> live) {
     return wanted.compare(
         live,
-        State.WOULD_DESTROY_VALUE,
+        /* stateIfDifferent= */ State.WOULD_DESTROY_VALUE,
         body -> RateLimits.writeQuota(systemMount.api(), systemMount.path() + name, body));
   }
 

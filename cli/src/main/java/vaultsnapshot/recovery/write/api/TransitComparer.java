@@ -69,7 +69,7 @@ public final class TransitComparer {
         .computeIfPresent("auto_rotate_period", (_, period) -> Mount.nanosToSeconds(period));
     List<Note> problems = new ArrayList<>();
     for (String flag : OneWaySettings.flagsToTurnOff(policy, live)) {
-      wanted.addProperty(flag, true);
+      wanted.addProperty(flag, true); // The API can't turn it off again.
       problems.add(ItemProblem.NEEDS_EXACT.note(flag));
     }
     // Compare only the settings that the running server has. Settings that exist in only one of

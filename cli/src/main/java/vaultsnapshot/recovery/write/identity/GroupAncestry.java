@@ -33,7 +33,7 @@ record GroupAncestry(Set<String> groupIds, Set<String> policies) {
         }
       }
     }
-    return new GroupAncestry(groupIds, Policies.lowerCaseNamesNotIn(policies, List.of()));
+    return new GroupAncestry(groupIds, Policies.lowerCaseNames(policies));
   }
 
   Set<String> groupsAndPolicies() {

@@ -81,14 +81,16 @@ record IdentityEdit(Optional<Identity> current, Identity wanted) {
     return current.map(Identity::aliases).orElse(List.of());
   }
 
-  /**
-   * Returns the memberships that this edit adds if {@code isGain}, or else those that it removes.
-   */
-  Set<Membership> changedMemberships(boolean isGain) {
-    Set<Membership> before =
+  Set<Membership> gainedMemberships() {
+    Set<Membership> gained = Membership.storedIn(wanted).collect(Collectors.toSet());
+    current.stream().flatMap(Membership::storedIn).forEach(gained::remove);
+    return gained;
+  }
+
+  Set<Membership> lostMemberships() {
+    Set<Membership> lost =
         current.stream().flatMap(Membership::storedIn).collect(Collectors.toSet());
-    Set<Membership> after = Membership.storedIn(wanted).collect(Collectors.toSet());
-    (isGain ? after : before).removeAll(isGain ? before : after);
-    return isGain ? after : before;
+    Membership.storedIn(wanted).forEach(lost::remove);
+    return lost;
   }
 }

@@ -35,7 +35,7 @@ final class OperatorIdentities {
     boolean rewritesOperatorPolicy = access.policies().stream().anyMatch(isRewritten);
     boolean leavesGroup =
         edits.stream()
-            .flatMap(edit -> edit.changedMemberships(false).stream())
+            .flatMap(edit -> edit.lostMemberships().stream())
             .anyMatch(this::isOperatorMembership);
     this.rewritesPolicyOrLeavesGroup = rewritesOperatorPolicy || leavesGroup;
   }
@@ -60,21 +60,25 @@ final class OperatorIdentities {
    */
   Set<String> policiesToAttachEarly(IdentityEdit edit) {
     if (!mayAffectOperator(edit) || mustDetach(edit)) {
-      return Set.of();
+      return Set.of(); // For an edit that must detach, replacesPoliciesInOneRequest decides.
     }
+    // The rewrite of an operator's policy may be delayed, and attaching that policy waits for it.
+    Predicate<String> mustWait = isRewritten.and(access.policies()::contains);
+    boolean hasPolicyThatMustWait = edit.gainedPolicies().stream().anyMatch(mustWait);
     Set<String> safePolicies = new TreeSet<>(edit.gainedPolicies());
-    boolean waitsForOperatorPolicy =
-        safePolicies.removeIf(isRewritten.and(access.policies()::contains));
+    safePolicies.removeIf(mustWait);
+
+    // Of several losses, the first could remove the permission to write the others.
     long editsThatLosePolicies = operatorEdits.stream().filter(IdentityEdit::losesPolicies).count();
     boolean hasOtherLosses = rewritesPolicyOrLeavesGroup || editsThatLosePolicies > 1;
     boolean isOneOfSeveralLosses = edit.losesPolicies() && hasOtherLosses;
-    return waitsForOperatorPolicy || isOneOfSeveralLosses ? safePolicies : Set.of();
+    return hasPolicyThatMustWait || isOneOfSeveralLosses ? safePolicies : Set.of();
   }
 
   /**
    * Returns whether the operator's entity or group gets its final list of policies in one early
-   * request. The usual order, which detaches policies first, could leave the operator without
-   * permission to attach the others.
+   * request, because detaching first could remove the permission to attach the others. Applies only
+   * if {@link #policiesToAttachEarly} is empty.
    */
   boolean replacesPoliciesInOneRequest(IdentityEdit edit, boolean isRenamed) {
     if (!mayAffectOperator(edit) || yieldsToOperatorGroup(edit)) {

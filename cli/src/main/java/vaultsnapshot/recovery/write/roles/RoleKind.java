@@ -193,8 +193,8 @@ enum RoleKind {
   }
 
   /**
-   * Returns the fields that the server fills in on every write. A stored role that lacks one of
-   * them has an older format, which the API can't reproduce.
+   * Returns the fields that the server fills in on every write. A role that lacks one has an older
+   * format, which the API can't reproduce. A prefix like {@code vault:} limits one to a product.
    */
   List<String> serverFilledFields(boolean isOpenBao) {
     return words(serverFilledFields.replace(isOpenBao ? "openbao:" : "vault:", "")).stream()
