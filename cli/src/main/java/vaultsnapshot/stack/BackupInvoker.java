@@ -35,11 +35,8 @@ public record BackupInvoker(BackupStack stack, String listCommand, Consumer<Stri
             failure);
       }
       throw new ExplainedException(
-          failure.getMessage()
-              + " The backup may still be running, for up to "
-              + stack.functionTimeout().toMinutes()
-              + " minutes. Before you start another, look for it with: "
-              + listCommand,
+          "%s The backup may still be running, for up to %s minutes. Before you start another, look for it with: %s"
+              .formatted(failure.getMessage(), stack.functionTimeout().toMinutes(), listCommand),
           failure);
     }
     if (response.failed()) {

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import software.amazon.awssdk.services.cloudwatch.CloudWatchClient;
@@ -31,14 +32,12 @@ public record AlarmHistory(BackupStack stack) {
     try {
       Collection<String> alarms = stack.readResourceIds("AWS::CloudWatch::Alarm").values();
       String topic = stack.readAlarmTopicArn();
+      Function<CloudWatchClient, List<AlarmHistoryItem>> readAll =
+          client -> alarms.stream().flatMap(name -> readActions(client, name)).toList();
       List<AlarmHistoryItem> actions =
           stack
               .account()
-              .call(
-                  CloudWatchClient.builder(),
-                  "cloudwatch:DescribeAlarmHistory",
-                  cloudWatch ->
-                      alarms.stream().flatMap(name -> readActions(cloudWatch, name)).toList());
+              .call(CloudWatchClient.builder(), "cloudwatch:DescribeAlarmHistory", readAll);
       return lastFailure(actions, topic).map(failure -> failureFinding(failure, topic)).stream()
           .toList();
     } catch (ExplainedException failure) {

@@ -26,11 +26,9 @@ record ParameterCheck(BackupStack stack) {
       }
       configuredValues = environment.parameters();
     } catch (InvalidInputException unreadable) {
-      return List.of(
-          new StackFinding(
-              Result.NOTE,
-              "parameters",
-              "Couldn't compare the stack with the SAM configuration. " + unreadable.getMessage()));
+      return note(
+          "parameters",
+          "Couldn't compare the stack with the SAM configuration. " + unreadable.getMessage());
     }
     List<StackFinding> findings = new ArrayList<>();
     for (String name : new TreeSet<>(stack.parameters().keySet())) {
@@ -57,21 +55,17 @@ record ParameterCheck(BackupStack stack) {
   /** Reports a schedule so infrequent that TooOldAlarm fires even if every backup succeeds. */
   List<StackFinding> checkSchedule() {
     if (!stack.hasSchedule()) {
-      return List.of(
-          new StackFinding(
-              Result.NOTE,
-              "schedule",
-              "The stack parameter Schedule is none, so you must trigger backups with your own scheduler."));
+      return note(
+          "schedule",
+          "The stack parameter Schedule is none, so you must trigger backups with your own scheduler.");
     }
     Schedule schedule = new Schedule(stack.parameter("Schedule"));
     Optional<Duration> interval = schedule.longestInterval();
     if (interval.isEmpty()) {
-      return List.of(
-          new StackFinding(
-              Result.NOTE,
-              "schedule",
-              "Can't calculate when %s runs. Make sure that backups are at most MaxAgeHours apart."
-                  .formatted(schedule.expression())));
+      return note(
+          "schedule",
+          "Can't calculate when %s runs. Make sure that backups are at most MaxAgeHours apart."
+              .formatted(schedule.expression()));
     }
     if (interval.get().compareTo(stack.maxSnapshotAge()) <= 0) {
       return List.of();
@@ -84,5 +78,9 @@ record ParameterCheck(BackupStack stack) {
             "With %s, backups are up to %d hours apart, but MaxAgeHours is %s, so TooOldAlarm will fire even when backups succeed. Set MaxAgeHours=%d, or back up more often."
                 .formatted(
                     schedule.expression(), hours, stack.parameter("MaxAgeHours"), hours + 2)));
+  }
+
+  private static List<StackFinding> note(String check, String text) {
+    return List.of(new StackFinding(Result.NOTE, check, text));
   }
 }

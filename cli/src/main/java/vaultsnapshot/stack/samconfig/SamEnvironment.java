@@ -112,7 +112,7 @@ public final class SamEnvironment {
 
   /** Returns whether this environment is filled in for a real cluster, unlike the sample. */
   public boolean isSetUp() throws InvalidInputException {
-    String secretArn = parameters().getOrDefault(SECRET_ARN_PARAMETER, "");
+    String secretArn = parameter(SECRET_ARN_PARAMETER);
     // A table counts even without the ARN: "sam deploy --save-params" writes one, and drops the
     // parameters that weren't on its command line.
     return secretArn.isEmpty() ? isTable(OVERRIDES_KEY) : !hasPlaceholderSecret();
@@ -121,14 +121,12 @@ public final class SamEnvironment {
   public boolean namesStackOrCluster() throws InvalidInputException {
     return stackName().isPresent()
         || !cluster().isEmpty()
-        || !parameters().getOrDefault(SECRET_ARN_PARAMETER, "").isEmpty();
+        || !parameter(SECRET_ARN_PARAMETER).isEmpty();
   }
 
   /** Returns whether the environment still has the placeholder secret ARN from the sample file. */
   public boolean hasPlaceholderSecret() throws InvalidInputException {
-    return parameters()
-        .getOrDefault(SECRET_ARN_PARAMETER, "")
-        .matches(".*:123456789012:secret:.*-AbCdEf");
+    return parameter(SECRET_ARN_PARAMETER).matches(".*:123456789012:secret:.*-AbCdEf");
   }
 
   /**
@@ -140,8 +138,7 @@ public final class SamEnvironment {
     if (isSetUp()) {
       return secretArn().flatMap(Arn::accountId);
     }
-    return Stream.of(
-            setting("role_arn").orElse(""), parameters().getOrDefault(BOUNDARY_ARN_PARAMETER, ""))
+    return Stream.of(setting("role_arn").orElse(""), parameter(BOUNDARY_ARN_PARAMETER))
         .flatMap(arn -> Arn.tryFromString(arn).flatMap(Arn::accountId).stream())
         .filter(account -> !account.equals("aws")) // An AWS managed policy has no account.
         .findFirst();
@@ -152,7 +149,7 @@ public final class SamEnvironment {
   }
 
   private Optional<Arn> secretArn() throws InvalidInputException {
-    return Arn.tryFromString(parameters().getOrDefault(SECRET_ARN_PARAMETER, ""));
+    return Arn.tryFromString(parameter(SECRET_ARN_PARAMETER));
   }
 
   public Optional<String> stackName() {
@@ -164,7 +161,7 @@ public final class SamEnvironment {
   }
 
   public String cluster() throws InvalidInputException {
-    return parameters().getOrDefault("ClusterName", "");
+    return parameter("ClusterName");
   }
 
   /** Returns a setting of {@code sam deploy}, such as {@code region}. */
@@ -227,6 +224,11 @@ public final class SamEnvironment {
       valuesByName.put(name, tableParameter(name));
     }
     return valuesByName;
+  }
+
+  /** Returns a template parameter's value, or an empty string if it isn't set. */
+  public String parameter(String name) throws InvalidInputException {
+    return parameters().getOrDefault(name, "");
   }
 
   private String tableParameter(String name) throws InvalidInputException {

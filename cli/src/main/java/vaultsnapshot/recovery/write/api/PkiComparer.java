@@ -9,6 +9,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.compare.Difference;
 import vaultsnapshot.recovery.compare.Difference.State;
@@ -67,12 +68,9 @@ public final class PkiComparer {
       return settingsItem(engine, name, toApiSettings(stored)).comparer().compare(name);
     }
     JsonObject role = toApiRole(stored);
+    Optional<Difference> difference = engine.read(name).map(live -> differenceOfRole(live, role));
     return new LiveComparison(
-        engine
-            .read(name)
-            .map(current -> differenceOfRole(current, role))
-            .orElse(Difference.MISSING),
-        () -> engine.write(name, role));
+        difference.orElse(Difference.MISSING), () -> engine.write(name, role));
   }
 
   public static JsonObject toApiSettings(JsonObject storedSettings) {

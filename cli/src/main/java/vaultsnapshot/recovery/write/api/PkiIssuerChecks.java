@@ -17,6 +17,7 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.items.FieldRules;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
+import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Checks a snapshot's PKI engines for private keys that have no CA certificate yet, and for CAs
@@ -33,10 +34,10 @@ public final class PkiIssuerChecks {
       SnapshotMounts snapshot, NamespacedMount engine, String name) throws IOException {
     Namespace namespace = snapshot.namespaceContaining(engine);
     Set<String> usedKeyIds = new HashSet<>();
-    namespace
-        .readEntries(engine.entry(), ISSUER_RECORD_PATTERN)
-        .values()
-        .forEach(issuer -> usedKeyIds.add(text(issuer, "key_id")));
+    for (JsonObject issuer :
+        namespace.readEntries(engine.entry(), ISSUER_RECORD_PATTERN).values()) {
+      usedKeyIds.add(text(issuer, "key_id"));
+    }
     return namespace.readEntries(engine.entry(), KEY_RECORD_PATTERN).values().stream()
         .anyMatch(key -> nameOrId(key).equals(name) && !usedKeyIds.contains(text(key, "id")));
   }
@@ -58,10 +59,8 @@ public final class PkiIssuerChecks {
           .namespaceContaining(engine)
           .readEntries(engine.entry(), ISSUER_RECORD_PATTERN)
           .forEach((name, issuer) -> {
-            ItemRef item =
-                ItemRef.of(
-                    snapshot.storagePrefixOf(engine) + name,
-                    engine.path().resolve("issuer/" + nameOrId(issuer)));
+            FullPath path = engine.path().resolve("issuer/" + nameOrId(issuer));
+            ItemRef item = ItemRef.of(snapshot.storagePrefixOf(engine) + name, path);
             if (isWanted.test(engine, item)) {
               issuersBySerial.put(text(issuer, "serial_number").replace(':', '-'), item);
             }

@@ -19,6 +19,7 @@ import vaultsnapshot.recovery.apply.WriteProbe;
 import vaultsnapshot.recovery.apply.WriteStep;
 import vaultsnapshot.recovery.compare.Difference.State;
 import vaultsnapshot.recovery.compare.LiveComparison;
+import vaultsnapshot.recovery.plan.Note;
 import vaultsnapshot.recovery.plan.OmissionReason;
 import vaultsnapshot.recovery.plan.PlannedChange;
 import vaultsnapshot.recovery.plan.SideEffect;
@@ -112,9 +113,8 @@ public record Policies(LiveMount systemMount, SourceAndTargetProducts products) 
 
   LiveComparison compareStored(String targetPath, JsonObject stored)
       throws IOException, InterruptedException {
-    return compare(
-        targetPath,
-        toRequestBody(StoredJson.read("sys/" + targetPath, stored, StoredPolicy.class)));
+    StoredPolicy policy = StoredJson.read("sys/" + targetPath, stored, StoredPolicy.class);
+    return compare(targetPath, toRequestBody(policy));
   }
 
   private JsonObject toRequestBody(StoredPolicy policy) throws ExplainedException {
@@ -170,17 +170,16 @@ public record Policies(LiveMount systemMount, SourceAndTargetProducts products) 
       version.ifPresent(number -> body.addProperty("cas", number));
     }
     // Send the complete policy, because a write replaces all fields.
+    FieldRules rules =
+        FieldRules.forApiFormat().markPolicyText("policy").ignore("name version modified");
     LiveComparison comparison =
-        new JsonItem(
-                wanted,
-                FieldRules.forApiFormat().markPolicyText("policy").ignore("name version modified"))
+        new JsonItem(wanted, rules)
             .compare(live, State.WOULD_DESTROY_VALUE, _ -> systemMount.write(targetPath, body));
     Optional<String> expiration = Json.text(wanted, EXPIRATION);
-    return live.isEmpty() && expiration.isPresent()
-        ? comparison.withDifference(
-            comparison
-                .difference()
-                .withRemarks(State.MISSING, List.of(SideEffect.EXPIRES_AT.note(expiration.get()))))
-        : comparison;
+    if (live.isPresent() || expiration.isEmpty()) {
+      return comparison;
+    }
+    List<Note> notes = List.of(SideEffect.EXPIRES_AT.note(expiration.get()));
+    return comparison.withDifference(comparison.difference().withRemarks(State.MISSING, notes));
   }
 }

@@ -152,11 +152,8 @@ public final class SecretComparer {
     List<Note> notes = new ArrayList<>();
     limits.loweredLimitWarning(versions.count()).ifPresent(notes::add);
     limits.expiryNote().ifPresent(notes::add);
-    liveSecret
-        .findMatchingVersion(wanted)
-        .filter(versions::isDestroyed)
-        .map(SideEffect.FROM_DESTROYED_VERSION::note)
-        .ifPresent(notes::add);
+    Optional<Long> destroyed = liveSecret.findMatchingVersion(wanted).filter(versions::isDestroyed);
+    destroyed.map(SideEffect.FROM_DESTROYED_VERSION::note).ifPresent(notes::add);
 
     boolean isFirstVersion = liveSecret.isVersioned() && versions.current() == 0;
     if (isFirstVersion && liveSecret.hasMetadata() && changedSettings.isEmpty()) {
@@ -193,11 +190,9 @@ public final class SecretComparer {
 
   /** Returns the current version's deletion time, unless the snapshot's version had one too. */
   private Optional<Instant> unwantedDeletionTime() {
-    boolean wasScheduled =
-        wanted
-            .metadata()
-            .filter(version -> !version.get("deletion_time").getAsString().isEmpty())
-            .isPresent();
+    Optional<String> oldTime =
+        wanted.metadata().map(json -> json.get("deletion_time").getAsString());
+    boolean wasScheduled = !oldTime.orElse("").isEmpty();
     if (!liveSecret.hasMetadata() || wasScheduled) {
       return Optional.empty();
     }

@@ -23,7 +23,6 @@ import vaultsnapshot.recovery.snapshot.kv.KvVersion;
  * nulls.
  */
 public final class SecretEdit {
-
   private final LiveSecretReader targetReader;
   private final LiveSecret secret;
   private final List<String> chosenFields; // Top-level fields only.
@@ -55,11 +54,8 @@ public final class SecretEdit {
       throws IOException, InterruptedException {
     List<Note> notes =
         new ArrayList<>(adaptWarningsToFieldEdit(secret.laterWritesWarning(source, isSameMount)));
-    secret
-        .findMatchingVersion(source)
-        .filter(secret::isDestroyed)
-        .map(SideEffect.FROM_DESTROYED_VERSION::note)
-        .ifPresent(notes::add);
+    Optional<Long> destroyed = secret.findMatchingVersion(source).filter(secret::isDestroyed);
+    destroyed.map(SideEffect.FROM_DESTROYED_VERSION::note).ifPresent(notes::add);
     return compare(source.data(), /* unroundedFields= */ chosenFields, notes);
   }
 

@@ -41,11 +41,7 @@ final class SecretVersions {
   }
 
   List<KvVersion> newestFirst() {
-    return versions.keySet().stream()
-        .map(Long::valueOf)
-        .sorted(Comparator.reverseOrder())
-        .map(this::describe)
-        .toList();
+    return numbers().sorted(Comparator.reverseOrder()).map(this::describe).toList();
   }
 
   KvVersion describe(long number) {
@@ -86,11 +82,7 @@ final class SecretVersions {
   }
 
   List<Long> destroyedBefore(long version) {
-    return versions.keySet().stream()
-        .map(Long::valueOf)
-        .filter(number -> number < version && isDestroyed(number))
-        .sorted()
-        .toList();
+    return numbers().filter(number -> number < version && isDestroyed(number)).toList();
   }
 
   List<Note> evictionNotes(KvVersionLimits limits) {
@@ -143,11 +135,11 @@ final class SecretVersions {
   }
 
   private List<Long> writtenBefore(Instant time) {
-    return versions.keySet().stream()
-        .map(Long::valueOf)
-        .filter(version -> createdTime(version).isBefore(time))
-        .sorted()
-        .toList();
+    return numbers().filter(version -> createdTime(version).isBefore(time)).toList();
+  }
+
+  private Stream<Long> numbers() {
+    return versions.keySet().stream().map(Long::valueOf).sorted();
   }
 
   Instant createdTime(long version) {

@@ -106,9 +106,7 @@ public final class TransitComparer {
       byte[] key = newestKeyMaterial(policy, "key");
       return key.length > 0 && acceptsHmac(engine, keyPath, policy, key);
     }
-    boolean looksSame =
-        isExternal(live) ? hasSameExternalKeys(live, policy) : hasSameCreationTimes(live, policy);
-    return looksSame && !hasOtherHmacKey(engine, keyPath, policy);
+    return hasSameVersions(live, policy) && !hasOtherHmacKey(engine, keyPath, policy);
   }
 
   /** OpenBao shows no creation times for an external key, so it is compared differently. */
@@ -133,16 +131,6 @@ public final class TransitComparer {
     }
   }
 
-  private static boolean hasSameExternalKeys(JsonObject live, JsonObject policy) {
-    JsonObject versions = Json.objectOrEmpty(policy, "keys");
-    return Json.objectOrEmpty(live, "keys").entrySet().stream()
-        .filter(version -> versions.has(version.getKey()))
-        .allMatch(version ->
-            version
-                .getValue()
-                .equals(Json.objectOrEmpty(versions, version.getKey()).get("external_key_ref")));
-  }
-
   private static byte[] newestKeyMaterial(JsonObject policy, String field) {
     String version = Long.toString(numberOrZero(policy, "latest_version"));
     JsonObject newest = Json.objectOrEmpty(Json.objectOrEmpty(policy, "keys"), version);
@@ -157,18 +145,20 @@ public final class TransitComparer {
     Base64.Encoder base64 = Base64.getEncoder();
     String hmac = "vault:v" + version + ":" + base64.encodeToString(Sha256.hmac(key, input));
     JsonObject body = Json.of("input", base64.encodeToString(input), "hmac", hmac);
-    return Json.flag(
-            engine.api().write(operationPath(engine, "verify/", keyPath), body, body), "valid")
-        .orElse(false);
+    JsonObject response = engine.api().write(operationPath(engine, "verify/", keyPath), body, body);
+    return Json.flag(response, "valid").orElse(false);
   }
 
-  private static boolean hasSameCreationTimes(JsonObject live, JsonObject policy) {
+  private static boolean hasSameVersions(JsonObject live, JsonObject policy) {
     JsonObject versions = Json.objectOrEmpty(policy, "keys");
     return Json.objectOrEmpty(live, "keys").entrySet().stream()
         .filter(version -> versions.has(version.getKey()))
-        .allMatch(version ->
-            createdAt(version.getValue())
-                == numberOrZero(Json.objectOrEmpty(versions, version.getKey()), "creation_time"));
+        .allMatch(version -> {
+          JsonObject stored = Json.objectOrEmpty(versions, version.getKey());
+          return isExternal(live)
+              ? version.getValue().equals(stored.get("external_key_ref"))
+              : createdAt(version.getValue()) == numberOrZero(stored, "creation_time");
+        });
   }
 
   private static void restore(LiveMount engine, String keyPath, JsonObject backup)

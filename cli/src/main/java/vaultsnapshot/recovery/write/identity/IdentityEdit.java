@@ -31,11 +31,10 @@ record IdentityEdit(Optional<Identity> current, Identity wanted) {
    * memberships, because the API can't show everything that depends on an entity.
    */
   static IdentityEdit of(WantedWrite.EntityOrGroup write) {
-    return new IdentityEdit(
-        write.current(),
-        write
-            .wanted()
-            .orElseGet(() -> write.current().orElseThrow().withoutAliasesAndMemberships()));
+    Optional<Identity> current = write.current();
+    Identity wanted =
+        write.wanted().orElseGet(() -> current.orElseThrow().withoutAliasesAndMemberships());
+    return new IdentityEdit(current, wanted);
   }
 
   String id() {
