@@ -105,9 +105,9 @@ public record DamagedRecordsInRestore(
   }
 
   /**
-   * Uploads the result of {@link #withoutDamagedRecords} instead, if that has dropped any leases.
-   * Dropping any other record could grant access: a missing policy loses its denials, and a missing
-   * entity lets a disabled user log in.
+   * Returns a payload built from the result of {@link #withoutDamagedRecords}, if that lacks any
+   * leases. Dropping any other record could grant access: a missing policy loses its denials, and a
+   * missing entity lets a disabled user log in.
    */
   public PlainPayload dropDamagedLeasesFrom(
       PlainPayload plainRestore, DecryptedSnapshots readableSnapshots) throws IOException {
@@ -142,7 +142,7 @@ public record DamagedRecordsInRestore(
         result.policyCheck().withoutPolicies(paths));
   }
 
-  /** Fails if the upload has a damaged record, by storage key, that can seal the cluster. */
+  /** Fails if a damaged record can seal the cluster, and the predicate accepts its storage key. */
   public void requireSafe(Predicate<String> isRecordUploaded) throws DamagedArchiveException {
     List<DamagedRecord> riskyRecords =
         snapshotDamage().recordsThatMayBlockUnseal().stream()

@@ -34,7 +34,7 @@ final class DeclarationsReader {
         () -> new ConfigFileDeclarations(readDeclaredAuditDevices(api), readDeclaredPlugins(api)));
   }
 
-  /** Only the configuration shows which devices are declared, and only sys/audit their options. */
+  /** The configuration shows which devices are declared, but only sys/audit has their options. */
   private static List<JsonObject> readDeclaredAuditDevices(DataApi api)
       throws IOException, InterruptedException {
     List<JsonObject> declared =

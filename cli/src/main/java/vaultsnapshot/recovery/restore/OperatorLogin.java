@@ -36,7 +36,7 @@ public record OperatorLogin(
     boolean invalidatesOperatorToken,
     Optional<List<String>> loginMethods) {
 
-  /** The token is the CLI's own, or empty if its lookup was refused. */
+  /** {@code token} is the CLI's own token, or empty if its lookup was refused. */
   static OperatorLogin of(
       ClusterComparison comparison,
       RestorePayload payload,

@@ -13,7 +13,6 @@ public interface RestorePayload {
 
   long sizeBytes();
 
-  /** Returns what the pre-restore checks need to know about the snapshot. */
   IncomingSnapshot incomingSnapshot();
 
   /** Replaces the cluster's data with {@link Restore#apply}, which describes the callback. */

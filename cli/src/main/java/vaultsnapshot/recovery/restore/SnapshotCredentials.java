@@ -33,7 +33,7 @@ record SnapshotCredentials(
     Optional<Instant> takenAt,
     List<Lease> expiringLeases) {
 
-  /** Judges a token of the target cluster, as far as the known facts allow. */
+  /** Takes a token of the target cluster. The result is a best guess. */
   boolean isValidAfterRestore(TokenStatus token) throws IOException {
     if (isCopy() || sourceRelation == SourceRelation.OTHER_CLUSTER) {
       return false;

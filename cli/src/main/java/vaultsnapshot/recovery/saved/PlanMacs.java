@@ -48,7 +48,7 @@ public final class PlanMacs {
         label -> keyring.deriveKey(purpose + label), /* label= */ " with exclusions");
   }
 
-  /** Anyone can compute these checksums, so they must never cover a secret value. */
+  /** Anyone can compute these checksums, so the hashed state must not depend on secret values. */
   public static PlanMacs withoutKeyring(JsonObject request) {
     return new PlanMacs(("vault-snapshot saved plan " + request).getBytes(UTF_8));
   }

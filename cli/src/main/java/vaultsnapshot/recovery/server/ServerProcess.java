@@ -43,7 +43,7 @@ final class ServerProcess implements AutoCloseable {
   private static final int MAX_LOG_LINES = 5;
   private static final int CLOSE_TIMEOUT_SECONDS = 20;
 
-  /** On a terminal, Ctrl-C also ends the server, often before it interrupts the CLI. */
+  /** On a terminal, Ctrl-C can end the server before it interrupts the CLI, so wait for that. */
   private static final Duration INTERRUPT_DELAY = Duration.ofSeconds(3);
 
   private final Process watchdog;

@@ -83,7 +83,6 @@ public final class Namespace {
     return snapshot.namespacePrefixCache().prefixesByPath(snapshot);
   }
 
-  /** Returns the paths of the namespaces whose API an administrator has locked. */
   public static List<String> findLockedPaths(OpenSnapshot snapshot) throws IOException {
     List<String> parentPrefixes = new ArrayList<>(List.of(""));
     storagePrefixesByPath(snapshot).values().stream()

@@ -19,7 +19,7 @@ import vaultsnapshot.vault.DataApi;
 final class MountTableCheck {
   private static final long DEFAULT_LIMIT_BYTES = 1 << 20;
 
-  /** Leaves a margin, because Vault adds mounts and fields, and compresses differently. */
+  /** Leaves a margin, because Vault adds to the table, and compresses it differently. */
   private static final double SAFE_FRACTION = 0.9;
 
   private MountTableCheck() {}

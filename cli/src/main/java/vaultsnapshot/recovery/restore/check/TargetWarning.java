@@ -59,6 +59,5 @@ public sealed interface TargetWarning {
   /** A copy keeps the caller's root token, which its source has too. */
   record SharedToken() implements TargetWarning {}
 
-  /** A copy is left without a root token. */
   record NoRootToken() implements TargetWarning {}
 }

@@ -43,7 +43,7 @@ public final class UploadCheck {
         new TargetWarning.SlowUpload(networkSpeed.snapshotBytes(), uploadTime, timeout));
   }
 
-  /** Takes the shortest of all listeners, because a load balancer hides which one it uses. */
+  /** A load balancer hides which listener it uses. Empty if the configuration is unreadable. */
   private static Optional<Duration> readTimeout(VaultSession cluster) throws InterruptedException {
     try {
       JsonObject configuration =

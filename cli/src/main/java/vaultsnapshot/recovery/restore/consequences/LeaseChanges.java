@@ -130,7 +130,7 @@ public record LeaseChanges(
     return name.contains(".") ? name.substring(0, name.indexOf('.')) : name;
   }
 
-  /** Comparing leases misses the root tokens from init and generate-root, which have no lease. */
+  /** Root tokens from operator init and generate-root have no lease, so they need this check. */
   private static List<RootTokens.Token> revivedRootTokens(
       OpenSnapshot snapshot, OpenSnapshot current, Collection<Lease> leases) throws IOException {
     Map<String, RootTokens.Token> tokens = new HashMap<>(RootTokens.findAll(snapshot));

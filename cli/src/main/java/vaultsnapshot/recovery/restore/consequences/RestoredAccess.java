@@ -34,7 +34,7 @@ final class RestoredAccess {
     this.snapshot = snapshot;
   }
 
-  /** Lists recreated items first, and removed ones last. The diff starts at the snapshot. */
+  /** Lists recreated items first, and removed ones last. The diff is from snapshot to current. */
   static List<Consequences.AccessRow> describeChanges(
       OpenSnapshot snapshot,
       OpenSnapshot current,

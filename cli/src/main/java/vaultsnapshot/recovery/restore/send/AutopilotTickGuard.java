@@ -22,11 +22,17 @@ import vaultsnapshot.recovery.cluster.TargetCluster;
 public final class AutopilotTickGuard {
   private static final Duration STOP_DELAY = Duration.ofMillis(500);
 
-  /** The margin before a tick is larger, because the network and server can only delay the stop. */
+  /**
+   * Autopilot's stop must not fall within these margins around a tick. The one before the tick is
+   * larger, because the network and the server can only delay the stop.
+   */
   private static final Margins WIDE_MARGINS =
       new Margins(Duration.ofMillis(600), Duration.ofMillis(100));
 
-  /** These allow only for a short transfer, and for a tick that was observed 0.1 s late. */
+  /**
+   * For last bytes that are sent right after the wait. These margins allow only for a short
+   * transfer, and for a tick that was observed 0.1 s late.
+   */
   private static final Margins NARROW_MARGINS =
       new Margins(Duration.ofMillis(400), Duration.ofMillis(50));
 
@@ -50,7 +56,7 @@ public final class AutopilotTickGuard {
     this.pollingClock = pollingClock;
   }
 
-  /** Blocks to time a tick. If that fails, runs the callback, and the guard never waits. */
+  /** Observes a tick. On failure, runs the callback and returns a guard that never waits. */
   public static AutopilotTickGuard observe(
       VaultSession cluster,
       TargetCluster target,

@@ -33,7 +33,7 @@ import vaultsnapshot.vault.SystemApi;
  * goes on, because nodes don't respond during a restore. Any other exception ends the restore.
  */
 public final class Restore {
-  /** OpenBao 2.7 needs up to 23 s to apply even a small snapshot. */
+  /** A longer wait is reported. OpenBao 2.7 needs up to 23 s to apply even a small snapshot. */
   private static final Duration USUAL_DURATION = Duration.ofSeconds(30);
 
   private static final Duration COMPLETION_TIMEOUT = Duration.ofMinutes(10);
@@ -47,7 +47,7 @@ public final class Restore {
    */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
 
-  /** A standby seals itself only once it has received the snapshot too. */
+  /** How long all nodes get to seal themselves. A standby must first receive the snapshot. */
   private static final Duration SEALING_TIMEOUT = Duration.ofSeconds(20);
 
   /** How long to wait for a node to become active. An election takes up to 15 s. */
@@ -81,7 +81,6 @@ public final class Restore {
   /** The API address of the node that receives the snapshot, unless its listener redacts it. */
   private Optional<String> receivingNodeAddress = Optional.empty();
 
-  /** The node that is active, as far as it is known. */
   private ActiveNode activeNode;
 
   public Restore(
@@ -106,12 +105,11 @@ public final class Restore {
     return cluster.withNode(activeNode);
   }
 
-  /** This stays valid after a failure. */
+  /** You can call this after a failure too. */
   public RestoreEffect effect() {
     return effect.get();
   }
 
-  /** Returns whether the node sealed itself while it applied the snapshot. */
   public boolean sealedItself() {
     return sealedItself;
   }
@@ -257,8 +255,8 @@ public final class Restore {
   }
 
   /**
-   * Asks the active node for the marker. Persistent errors end the wait: a node whose audit device
-   * fails is active, but rejects every request.
+   * Returns true if the old data is still there. Persistent errors end the wait: a node whose audit
+   * device fails is active, but rejects every request.
    */
   private boolean pollMarkerOnActiveNode() throws IOException, InterruptedException {
     try {

@@ -65,7 +65,7 @@ final class SnapshotUpload {
     this.effect = effect;
   }
 
-  /** Returns once a node accepts. {@code cluster} must be unpinned, to reach any active node. */
+  /** Returns once a node has accepted the snapshot. The unpinned session is for the marker. */
   void run(
       VaultSession cluster,
       Task<InputStream> snapshot,
@@ -148,7 +148,6 @@ final class SnapshotUpload {
     }
   }
 
-  /** Returns the archive as a stream that only yields its end once the check has passed. */
   private InputStream holdBackEnd(InputStream snapshot, long sizeBytes, IoRunnable check) {
     Instant start = pollingClock.clock().instant();
     IoRunnable awaitDelivery =
@@ -236,7 +235,10 @@ final class SnapshotUpload {
             .formatted(reason));
   }
 
-  /** A load balancer may pick a standby. Only Vault allows this: its standbys reject uploads. */
+  /**
+   * A load balancer may pick a standby. The CLI allows that only for Vault, whose standbys reject
+   * the upload safely.
+   */
   private boolean mayReachStandby() {
     return !SessionPinning.isPinned(uploadSession) && !target.standbyAddresses().isEmpty();
   }

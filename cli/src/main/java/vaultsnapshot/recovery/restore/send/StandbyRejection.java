@@ -15,7 +15,10 @@ import vaultsnapshot.core.vault.http.VaultException;
 final class StandbyRejection {
   private static final Duration CONNECTION_CLOSE_WAIT = Duration.ofSeconds(1);
 
-  /** Stays below the default {@code http_read_timeout}, after which a retry would be useless. */
+  /**
+   * A connection that breaks within this time is blamed on a standby, and the upload is retried. It
+   * is below the default {@code http_read_timeout}, after which a retry would be useless.
+   */
   private static final Duration MAX_REJECTION_DELAY = Duration.ofSeconds(20);
 
   private StandbyRejection() {}

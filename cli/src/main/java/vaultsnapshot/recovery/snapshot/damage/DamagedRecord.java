@@ -33,7 +33,7 @@ public record DamagedRecord(
     ITEM_UNREADABLE,
     /** Comparisons don't need the record: a token, a lease, or an old version of a KV secret. */
     SKIPPED,
-    /** The record stays in the view without damage, so a command that reads it fails. */
+    /** Commands still see the record, so one that reads it fails. */
     COMMAND_FAILS
   }
 

@@ -33,7 +33,7 @@ final class EncryptionExpectations {
     ENCRYPTED_IF_HEADER,
     /** The record isn't checked: its namespace has its own keys, or is being deleted or damaged. */
     SEPARATE_KEYRING,
-    /** It may have any form, as with a large write's chunks or a disabled mount's leftovers. */
+    /** Failing to decrypt is no error, as for a large write's chunks or a disabled mount's data. */
     NONE
   }
 

@@ -45,7 +45,7 @@ public record KnownDamage(List<DamagedRecord> records, boolean isInCluster) {
 
   /**
    * Saves time by skipping the records that are identical in {@code checkedSnapshot}, if that is
-   * undamaged. It must be a result of {@link #viewWithoutDamage}: any other counts as undamaged.
+   * undamaged. Pass a result of {@link #viewWithoutDamage}: any other counts as undamaged.
    */
   public static KnownDamage findInSnapshot(OpenSnapshot snapshot, OpenSnapshot checkedSnapshot)
       throws IOException {

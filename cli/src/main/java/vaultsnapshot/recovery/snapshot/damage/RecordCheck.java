@@ -39,7 +39,7 @@ public record RecordCheck(
     return of(snapshot, _ -> false);
   }
 
-  /** Runs {@code tryFirst} on several threads, and counts only the records that it fails on. */
+  /** Skips the records for which {@code tryFirst} is true. It runs on several threads. */
   private static RecordCheck of(OpenSnapshot snapshot, Predicate<EntryReader> tryFirst)
       throws IOException {
     EncryptionExpectations expectations = new EncryptionExpectations(snapshot);
@@ -124,7 +124,7 @@ public record RecordCheck(
     return true;
   }
 
-  /** Returns whether the other reader, once advanced to the same key, has an identical record. */
+  /** Advances {@code intactReader} to the same key. Both readers are sorted by storage key. */
   private static boolean advanceToIdentical(EntryReader record, EntryReader intactReader)
       throws IOException {
     while (!Arrays.equals(record.serializedEntry(), intactReader.serializedEntry())) {
