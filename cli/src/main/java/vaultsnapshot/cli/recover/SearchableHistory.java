@@ -25,7 +25,7 @@ final class SearchableHistory implements AutoCloseable {
   private final String snapshotArgument;
   private Optional<SnapshotHistory> openedHistory = Optional.empty();
 
-  /** The {@code snapshotArgument} selects the first snapshot: "newest", a time or a file. */
+  /** The {@code snapshotArgument} selects the first snapshot, such as "newest" or a time. */
   SearchableHistory(CommandContext context, Interaction interaction, String snapshotArgument) {
     this.context = context;
     this.interaction = interaction;
@@ -65,7 +65,7 @@ final class SearchableHistory implements AutoCloseable {
         : listBefore(planInReview.plan().location());
   }
 
-  /** Returns the number of the next older snapshot than the plan's, or {@link #NO_SNAPSHOT}. */
+  /** Returns the number of the next snapshot that is left to search, or {@link #NO_SNAPSHOT}. */
   int readNumberBefore(PlanInReview planInReview) throws IOException, InterruptedException {
     return listBefore(planInReview).map(SearchableHistory::numberOf).orElse(NO_SNAPSHOT);
   }

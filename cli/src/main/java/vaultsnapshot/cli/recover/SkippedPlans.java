@@ -30,7 +30,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 final class SkippedPlans {
   private record Source(String location, Instant takenAt) {}
 
-  /** For each item that an older plan lacks or differs in, its newest skipped snapshot. */
+  /** The newest skipped snapshot that has each item recorded by {@link #add}. */
   private final Map<FullPath, Source> sources = new TreeMap<>();
 
   /**

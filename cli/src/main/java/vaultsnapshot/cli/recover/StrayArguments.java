@@ -148,7 +148,7 @@ record StrayArguments(RawCommandLine line, CommandContext context) {
             context);
   }
 
-  /** Returns the refusal of a word that is no path. The most specific guess at it comes first. */
+  /** Returns the refusal of a word that is no path, with the best guess at what it is. */
   InvalidInputException leftoverWordError(int index) {
     String word = line.word(index);
     String messageStart = line.quotedWord(index) + " is read as a PATH";

@@ -55,7 +55,7 @@ record CopyOrMove(CommandContext context, SelectedSnapshot snapshot, ClusterComp
         : "If the snapshot's source cluster is still running, add --copy. Without it, both clusters will manage the same database and cloud users, and this one will rotate or delete credentials that are still in use.\nIf the source cluster is gone, add --move.";
   }
 
-  /** Such a cluster would answer "still running", but must not become a test copy of itself. */
+  /** A cluster with replaced nodes is "still running", but must not become a copy of itself. */
   private static boolean mayBeSameCluster(ClusterComparison comparison) {
     return comparison.sourceRelation() == ClusterComparison.SourceRelation.OTHER_NODES;
   }

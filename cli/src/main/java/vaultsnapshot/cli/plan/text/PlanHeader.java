@@ -19,6 +19,7 @@ import vaultsnapshot.recovery.plan.SnapshotWarning;
 /**
  * The first lines of a plan: its cluster, its snapshots, and warnings about those snapshots.
  *
+ * @param snapshotsShownWithLocation the snapshots whose locations the header shows
  * @param explanations the background that the command didn't print while it ran, to keep its output
  *     short
  * @param printedWarnings the warnings that the plan's reader has already seen
@@ -39,7 +40,7 @@ record PlanHeader(
     return new PlanHeader(report, layout, now, OutputMode.COMPLETE, List.of(), List.of(), Set.of());
   }
 
-  /** Adds what the command hasn't printed so far. The mode is this view's, not the command's. */
+  /** Adds what the command hasn't printed so far. The details view passes a fuller output mode. */
   static PlanHeader of(PlanReport report, CommandContext context, OutputMode outputMode) {
     List<String> explanations =
         outputMode.printsOnScreen(TextKind.EXPLANATION)

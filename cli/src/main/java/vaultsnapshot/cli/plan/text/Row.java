@@ -35,7 +35,7 @@ record Row(
   /** The width of output for scripts, which has no terminal to measure. */
   private static final int PLAIN_WIDTH = 100;
 
-  /** Puts the secret fields that lose their value before the added ones. */
+  /** For a line that may be cut off: fields that lose their value come before added ones. */
   private static final List<FieldDiff.Edit> LOSSES_FIRST =
       List.of(FieldDiff.Edit.CHANGE, FieldDiff.Edit.REMOVE, FieldDiff.Edit.ADD);
 
@@ -71,7 +71,7 @@ record Row(
     return new Row(marker, path, needsPause, fields, writeTimes, () -> newNotes, sourceVersionText);
   }
 
-  /** Returns the path and all details. A KV version gets the first line to itself, if it fits. */
+  /** Returns the path and all details, on one line if they fit and no KV version is named. */
   List<Line> lines(Layout layout) {
     // Losses then come first, because a replaced password is easy to miss after many added fields.
     boolean addsManyFields = describeSensitive(FieldDiff.Edit.ADD).length() > PLAIN_WIDTH;

@@ -25,7 +25,7 @@ import vaultsnapshot.recovery.snapshot.names.IdentityPath;
  * rows among many similar ones.
  */
 final class RowGrouping {
-  /** A shortened plan gives each row of such a small group a line, before it lists other names. */
+  /** Groups this small get a line for each row before larger groups get to list their names. */
   static final int MAX_TINY_GROUP_ROWS = 3;
 
   /** KV writes that are at most this far apart form a burst, whose rows are grouped together. */

@@ -240,7 +240,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
         describeSourceVersion(change));
   }
 
-  /** Names the KV version that is recovered. The plan's notice counts if it has only one change. */
+  /** A plan that chose a KV version by date has only one change, so its notice is about that. */
   private String describeSourceVersion(PlannedChange change) {
     return Stream.concat(
             change.notes().stream(),
@@ -319,6 +319,7 @@ record SectionBuilder(PlanReport report, OutputMode outputMode, Map<FullPath, Hi
         /* sourceVersionText= */ "");
   }
 
+  /** The {@code paths} are those of all items that share these notes, for suggested commands. */
   private List<String> notesOf(Skip skip, List<FullPath> paths) {
     List<NoteRenderer> reasons =
         skip.reasons().stream()
