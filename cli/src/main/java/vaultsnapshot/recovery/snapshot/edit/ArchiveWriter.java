@@ -22,7 +22,6 @@ public final class ArchiveWriter {
 
   private ArchiveWriter() {}
 
-  /** Writes the content of {@code state.bin}, which is the storage entries. */
   @FunctionalInterface
   public interface ContentWriter {
     void writeTo(OutputStream out) throws IOException;

@@ -35,24 +35,20 @@ public final class AuditDevices {
       OpenSnapshot target, OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
       throws IOException {
     for (String table : TABLE_KEYS) {
-      if (snapshot
-          .keyring()
-          .canDecrypt(table, snapshot.coreEntries().getOrDefault(table, new byte[0]))) {
-        devices(snapshot, table)
-            .forEach(
-                device -> report.addLeftOut("The source cluster's audit devices", path(device)));
+      byte[] storedTable = snapshot.coreEntries().getOrDefault(table, new byte[0]);
+      if (snapshot.keyring().canDecrypt(table, storedTable)) {
+        for (JsonObject device : devices(snapshot, table)) {
+          report.addLeftOut("The source cluster's audit devices", path(device));
+        }
       }
     }
     changes.takeFrom(target, TABLE_KEYS);
     describeAll(target)
         .forEach(device -> report.addExternalRequirement(MUST_BE_WRITABLE_MESSAGE, device));
     changes.remove(SALT_PREFIX);
-    try (EntryReader saltReader = new EntryReader(target.archive().open())) {
-      while (saltReader.next(SALT_PREFIX)) {
-        target
-            .keyring()
-            .tryDecrypt(saltReader)
-            .ifPresent(salt -> changes.put(saltReader.key(), salt));
+    try (EntryReader reader = new EntryReader(target.archive().open())) {
+      while (reader.next(SALT_PREFIX)) {
+        target.keyring().tryDecrypt(reader).ifPresent(salt -> changes.put(reader.key(), salt));
       }
     }
   }
@@ -71,7 +67,6 @@ public final class AuditDevices {
       RewriteReport report)
       throws IOException {
     for (String table : TABLE_KEYS) {
-
       List<JsonObject> storedDevices = devices(snapshot, table);
       List<JsonObject> keptDevices = new ArrayList<>();
       for (JsonObject device : storedDevices) {
@@ -98,10 +93,7 @@ public final class AuditDevices {
     }
   }
 
-  /**
-   * Returns whether two audit devices have the same settings. Every setting counts, because OpenBao
-   * rejects any change to a device from its configuration file, even to the description.
-   */
+  /** OpenBao rejects any change to a declared device, even to its description. */
   private static boolean haveSameSettings(JsonObject one, JsonObject other) {
     return Stream.of("path", "type", "description")
             .allMatch(field ->
@@ -110,10 +102,7 @@ public final class AuditDevices {
         && Json.objectOrEmpty(one, "options").equals(Json.objectOrEmpty(other, "options"));
   }
 
-  /**
-   * Returns whether the path of either audit device is a prefix of the other's path. The server
-   * rejects such a pair of devices.
-   */
+  /** The server rejects two devices if one's path is a prefix of the other's. */
   private static boolean pathsOverlap(JsonObject one, JsonObject other) {
     return path(one).startsWith(path(other)) || path(other).startsWith(path(one));
   }
@@ -125,53 +114,44 @@ public final class AuditDevices {
   public static List<String> describeMissingIn(OpenSnapshot snapshot, OpenSnapshot cluster)
       throws IOException {
     List<String> missingDevices = new ArrayList<>();
-    for (String table : TABLE_KEYS) {
-      devices(cluster, table).stream()
-          .filter(device -> !isDeclaredInConfigFile(device))
-          .forEach(device -> missingDevices.add(describe(device)));
+    for (JsonObject device : allDevices(cluster)) {
+      if (!isDeclaredInConfigFile(device)) {
+        missingDevices.add(describe(device));
+      }
     }
     missingDevices.removeAll(describeAll(snapshot));
     return missingDevices;
   }
 
   static List<JsonObject> declaredIn(OpenSnapshot cluster) throws IOException {
-    List<JsonObject> declaredDevices = new ArrayList<>();
-    for (String table : TABLE_KEYS) {
-      devices(cluster, table).stream()
-          .filter(AuditDevices::isDeclaredInConfigFile)
-          .forEach(declaredDevices::add);
-    }
-    return declaredDevices;
+    return allDevices(cluster).stream().filter(AuditDevices::isDeclaredInConfigFile).toList();
   }
 
-  /**
-   * Returns the path of each audit device in a snapshot, with the file or address that it logs to.
-   */
   public static List<String> describeAll(OpenSnapshot cluster) throws IOException {
-    List<String> descriptions = new ArrayList<>();
-    for (String table : TABLE_KEYS) {
-      devices(cluster, table).forEach(device -> descriptions.add(describe(device)));
-    }
-    return descriptions;
+    return allDevices(cluster).stream().map(AuditDevices::describe).toList();
   }
 
-  /**
-   * Returns an audit device's path and the file or address that it logs to. The device can be in
-   * the storage format or in the API's format.
-   */
+  /** Returns the path and log destination of a device in the storage or API format. */
   public static String describe(JsonObject device) {
     JsonObject options = Json.objectOrEmpty(device, "options");
     String destination =
         Stream.of("file_path", "address", "uri")
             .flatMap(name -> Json.text(options, name).stream())
-            // Show only a URL's scheme, host and port, because the rest can contain a password or a
-            // token.
+            // Show only a URL's scheme, host and port: the rest can contain a password or token.
             .map(address ->
                 address.replaceFirst("(?<=//)[^/]*@", "").replaceFirst("(//[^/?]*).*", "$1"))
             .findFirst()
             .or(() -> Json.text(device, "type"))
             .orElse("");
     return Printable.escapeLine(path(device) + " (" + destination + ")");
+  }
+
+  private static List<JsonObject> allDevices(OpenSnapshot snapshot) throws IOException {
+    List<JsonObject> devices = new ArrayList<>();
+    for (String table : TABLE_KEYS) {
+      devices.addAll(devices(snapshot, table));
+    }
+    return devices;
   }
 
   private static List<JsonObject> devices(OpenSnapshot cluster, String table) throws IOException {

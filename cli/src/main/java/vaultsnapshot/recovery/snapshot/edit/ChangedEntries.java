@@ -31,16 +31,11 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
    */
   private final NavigableSet<String> removedKeys = new TreeSet<>();
 
-  /**
-   * The writers of the new entries, by storage key or prefix, in the order of a snapshot archive.
-   */
+  /** The writers of the new entries, by storage key or prefix, in archive order. */
   private final TreeMap<byte[], RewrittenArchive.EntryWriter> addedWriters =
       new TreeMap<>(Arrays::compareUnsigned);
 
-  /**
-   * The size of each new entry's stored value, by storage key. Entries that are streamed for a
-   * whole prefix aren't included.
-   */
+  /** The size of each new entry's stored value, by storage key. Excludes streamed entries. */
   private final Map<String, Integer> addedValueBytes = new HashMap<>();
 
   private Optional<DroppedTokens> droppedTokens = Optional.empty();
@@ -59,10 +54,7 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
     droppedTokens = Optional.of(tokensToDrop);
   }
 
-  /**
-   * Returns whether the entry with this storage key is removed and not replaced. Replacements that
-   * are streamed for a whole prefix don't count.
-   */
+  /** Returns whether the entry is removed and not replaced. Streamed replacements don't count. */
   boolean isDropped(String key) {
     return isRemovedOrReplaced(key) && !addedValueBytes.containsKey(key);
   }
@@ -79,10 +71,7 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
     removedKeys.add(key);
   }
 
-  /**
-   * Adds or replaces an entry with a value that is stored as given, without encrypting it. An empty
-   * {@code Optional} removes the entry.
-   */
+  /** Adds or replaces an entry without encrypting it, or removes it if the value is empty. */
   void putRaw(String key, Optional<byte[]> value) {
     remove(key);
     if (value.isPresent()) {
@@ -91,24 +80,19 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
     }
   }
 
-  /** Returns the size of the value that was added under this storage key, if there is one. */
   Optional<Integer> addedValueBytes(String key) {
     return Optional.ofNullable(addedValueBytes.get(key));
   }
 
   /**
-   * Replaces everything under a storage prefix with new entries. The new entries are streamed when
-   * the archive is written, because they may not fit in memory.
+   * Replaces everything under a prefix. The entries are streamed, as they may not fit in memory.
    */
   void putStreamed(String prefix, RewrittenArchive.EntryWriter entries) {
     remove(prefix);
     addedWriters.put(prefix.getBytes(StandardCharsets.UTF_8), entries);
   }
 
-  /**
-   * Encrypts the content with the result's keyring, and adds or replaces the entry with this
-   * storage key.
-   */
+  /** Adds or replaces an entry, encrypted with the result's keyring. */
   void put(String key, byte[] content) {
     putRaw(key, Optional.of(newKeyring.orElse(snapshot.keyring()).encrypt(key, content)));
   }
@@ -117,10 +101,7 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
     put(key, content.toString().getBytes(StandardCharsets.UTF_8));
   }
 
-  /**
-   * Replaces the snapshot's records at these storage keys with the target cluster's, or removes
-   * them if the target has none.
-   */
+  /** Replaces these records with the target cluster's, or removes them if the target has none. */
   void takeFrom(OpenSnapshot target, Collection<String> keys) throws IOException {
     for (String key : keys) {
       byte[] storedValue = target.coreEntries().get(key);
@@ -136,10 +117,6 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
     return removedKeys.isEmpty();
   }
 
-  /**
-   * Returns whether the snapshot's original entry with this storage key is left out of the result,
-   * because it was removed or replaced.
-   */
   boolean isRemovedOrReplaced(String key) {
     if (droppedTokens.isPresent() && droppedTokens.get().coversKey(key)) {
       return true;

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -27,40 +26,28 @@ public final class ConfigFileDeclarations {
 
   private final List<Plugin> plugins;
 
-  /**
-   * Creates the declarations. The audit devices can be in the storage format or in the API's
-   * format.
-   */
+  /** The audit devices can be in the storage format or in the API's format. */
   public ConfigFileDeclarations(List<JsonObject> auditDevices, List<Plugin> plugins) {
     this.auditDevices = auditDevices;
     this.plugins = plugins;
   }
 
-  /**
-   * The result of removing a snapshot's records that conflict with a server's configuration file.
-   *
-   * @param archive the snapshot without those records, or empty if nothing had to be removed
-   */
+  /** A snapshot without its conflicting records. The archive is empty if nothing was removed. */
   public record ConflictRemoval(Optional<RewrittenArchive> archive, RewriteReport report) {}
 
   /** Returns what the server's configuration file declared when the snapshot was taken. */
   public static ConfigFileDeclarations readFrom(OpenSnapshot snapshot) throws IOException {
     List<Plugin> plugins = new ArrayList<>();
     for (Plugin plugin : Plugin.registeredIn(snapshot.coreEntries().keySet())) {
-      if (snapshot
-          .coreJson(plugin.registrationKey())
-          .filter(ConfigFileDeclarations::isDeclared)
-          .isPresent()) {
+      Optional<JsonObject> registration = snapshot.coreJson(plugin.registrationKey());
+      if (registration.isPresent() && isDeclared(registration.get())) {
         plugins.add(plugin);
       }
     }
     return new ConfigFileDeclarations(AuditDevices.declaredIn(snapshot), plugins);
   }
 
-  /**
-   * Returns whether a plugin registration, from storage or from the API, was declared in the
-   * configuration file.
-   */
+  /** Returns whether a plugin registration, stored or from the API, comes from the file. */
   public static boolean isDeclared(JsonObject registration) {
     return Json.flag(registration, "declarative").orElse(false);
   }
@@ -73,26 +60,18 @@ public final class ConfigFileDeclarations {
     return auditDevices.isEmpty() && plugins.isEmpty();
   }
 
-  /**
-   * Returns the header of each {@code audit} and {@code plugin} block in the configuration file,
-   * such as {@code audit "file" "main"}.
-   */
+  /** Returns the header of each declaring block, such as {@code audit "file" "main"}. */
   public List<String> blockHeaders() {
-    return Stream.concat(
-            auditDevices.stream()
-                .map(device ->
-                    blockHeader(
-                        "audit",
-                        Json.text(device, "type").orElse(""),
-                        Json.text(device, "path").orElse("").replaceFirst("/$", ""))),
-            plugins.stream()
-                .map(plugin ->
-                    blockHeader(
-                        "plugin",
-                        plugin.name().replaceFirst("/.*", ""),
-                        plugin.name().replaceFirst(".*?/", ""))))
-        .distinct()
-        .toList();
+    List<String> headers = new ArrayList<>();
+    for (JsonObject device : auditDevices) {
+      String name = Json.text(device, "path").orElse("").replaceFirst("/$", "");
+      headers.add(blockHeader("audit", Json.text(device, "type").orElse(""), name));
+    }
+    for (Plugin plugin : plugins) {
+      String type = plugin.name().replaceFirst("/.*", "");
+      headers.add(blockHeader("plugin", type, plugin.name().replaceFirst(".*?/", "")));
+    }
+    return headers.stream().distinct().toList();
   }
 
   private static String blockHeader(String keyword, String type, String name) {
@@ -123,10 +102,7 @@ public final class ConfigFileDeclarations {
         report);
   }
 
-  /**
-   * Removes from the snapshot each plugin registration that is declared in the configuration file
-   * of either the source cluster or the target cluster, but not in both.
-   */
+  /** Removes the plugins that only one of the source and the target (this instance) declares. */
   void removeConflictingPlugins(OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
       throws IOException {
     List<Plugin> sourcePlugins = readFrom(snapshot).plugins;

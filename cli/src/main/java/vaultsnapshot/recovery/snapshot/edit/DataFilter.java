@@ -119,9 +119,7 @@ record DataFilter(
     }
   }
 
-  /**
-   * Filters the namespaces below the root, and returns their remaining mounts by storage prefix.
-   */
+  /** Returns the remaining mounts of the namespaces below the root, by storage prefix. */
   private Map<String, KeptMount> filterChildNamespaces(ServerVersion targetVersion)
       throws IOException {
     Map<String, KeptMount> kept = new HashMap<>();
@@ -166,10 +164,7 @@ record DataFilter(
     }
   }
 
-  /**
-   * Removes the mounts of one namespace that the target cluster can't or must not run, and returns
-   * the remaining mounts by storage prefix.
-   */
+  /** Removes the mounts that the target can't or must not run. Returns the rest by prefix. */
   private Map<String, KeptMount> filterMounts(MountScope scope) throws IOException {
     String prefix = scope.storagePrefix();
     MountTables tables = new MountTables(snapshot, prefix);
@@ -289,12 +284,10 @@ record DataFilter(
             () -> snapshot.keyring().decrypt(key, reader.value()));
     if (entry.hasTypeAndPrefix("database", "config/")) {
       JsonObject connection = entry.json();
-      pluginRequirements()
-          .reportFor(
-              new Plugin(
-                  "database/" + Json.text(connection, "plugin_name").orElse(""),
-                  Json.text(connection, "plugin_version").orElse("")),
-              entry.apiPathUnder("config/"));
+      String name = Json.text(connection, "plugin_name").orElse("");
+      String version = Json.text(connection, "plugin_version").orElse("");
+      Plugin plugin = new Plugin("database/" + name, version);
+      pluginRequirements().reportFor(plugin, entry.apiPathUnder("config/"));
     }
     if (isTestCopy()) {
       removeIfUnsafeInCopy(owningMount.namespace(), entry);

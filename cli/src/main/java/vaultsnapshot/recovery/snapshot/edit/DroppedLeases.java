@@ -10,9 +10,7 @@ import vaultsnapshot.recovery.snapshot.damage.DamagedRecord;
 
 /** Damaged leases that a restore leaves out. */
 public record DroppedLeases(List<DamagedRecord> leases) {
-  /**
-   * Returns the snapshot without these leases, and without the tokens that rely on them to expire.
-   */
+  /** Returns the snapshot without these leases and the tokens that rely on them to expire. */
   public OpenSnapshot removeFrom(OpenSnapshot snapshot) throws IOException {
     if (leases.isEmpty()) {
       return snapshot;
@@ -24,10 +22,7 @@ public record DroppedLeases(List<DamagedRecord> leases) {
             snapshot.archive(), key -> keys.contains(key) || tokens.coversKey(key)));
   }
 
-  /**
-   * Returns a restorable archive of a snapshot from which {@link #removeFrom} has removed damaged
-   * leases. The archive is sealed with the snapshot's own seal.
-   */
+  /** Returns an archive of a result of {@link #removeFrom}, under the snapshot's own seal. */
   public static RewrittenArchive restorableArchiveOf(OpenSnapshot snapshot) throws IOException {
     return new RewrittenArchive(snapshot, snapshot, new ChangedEntries(snapshot));
   }

@@ -71,20 +71,14 @@ final class DroppedTokens {
     return droppedTokens;
   }
 
-  /**
-   * Returns whether a storage key belongs to a dropped token: the token itself, its accessor, its
-   * entry in the parent index, or its lease.
-   */
+  /** Returns whether the key is that of a dropped token, or its accessor, parent index or lease. */
   boolean coversKey(String key) {
     return !hashes.isEmpty()
         && TOKEN_PREFIXES.matcher(key).lookingAt()
         && hashIn(key).filter(hashes::contains).isPresent();
   }
 
-  /**
-   * Returns whether a lease's storage key is that of a token's lease. A token's lease ID ends with
-   * the token's salted hash, while other lease IDs end with a random string.
-   */
+  /** A token's lease ID ends with its salted hash, and any other with a random string. */
   static boolean isTokenLease(String key) {
     return hashIn(key).isPresent();
   }

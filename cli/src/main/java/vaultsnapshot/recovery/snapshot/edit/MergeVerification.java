@@ -119,9 +119,7 @@ record MergeVerification(
             || expectedContents.containsKey(key);
   }
 
-  /**
-   * Moves the reader to the next entry whose storage key matches. Returns false if there is none.
-   */
+  /** Moves the reader to the next matching entry. Returns false if there is none. */
   private static boolean advanceTo(EntryReader reader, Predicate<String> keyFilter)
       throws IOException {
     while (reader.next("")) {

@@ -22,13 +22,7 @@ import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
  */
 public record MountConflicts(
     List<NamespacedMount> replaceableMounts, List<String> blockerMessages) {
-  /**
-   * Finds the mounts and namespaces in the current cluster that conflict with a mount being
-   * recovered.
-   *
-   * @param movedAsideUuids the UUIDs of the current mounts that the plan moves to other paths, and
-   *     that therefore don't conflict
-   */
+  /** Finds the conflicts, except with the mounts that the plan moves to other paths. */
   public static MountConflicts find(
       SnapshotMounts current, NamespacedMount recoveredMount, Set<String> movedAsideUuids)
       throws IOException {
@@ -74,10 +68,7 @@ public record MountConflicts(
     return new MountConflicts(replaceableMounts, blockerMessages);
   }
 
-  /**
-   * Returns whether the namespace of a mount from the older snapshot still exists in the current
-   * cluster. A recreated namespace doesn't count, and is recognized by its new storage prefix.
-   */
+  /** A recreated namespace doesn't count, and is recognized by its new storage prefix. */
   public static boolean hasNamespaceOf(
       NamespacedMount mount, SnapshotMounts older, SnapshotMounts current) {
     return current
@@ -102,11 +93,7 @@ public record MountConflicts(
             && originalMount.entry().typeWithoutNsPrefix().matches("kv|generic|transit|pki"));
   }
 
-  /**
-   * Returns the error message for a mount that can't be recovered because a current mount with data
-   * has its path. The current mount isn't replaced, because it has newer data and newer passwords
-   * for external systems.
-   */
+  /** A mount with data is never replaced, because it has newer data and external passwords. */
   private static String pathInUseMessage(
       NamespacedMount mount, long leaseCount, boolean canRecoverItems) {
     Mount entry = mount.entry();

@@ -29,9 +29,7 @@ final class MountRecords {
   private final Set<String> leftOutKeys;
   private final Map<String, byte[]> valuesMarkedForRotation;
 
-  /**
-   * The records in a temporary file, by their mount's storage prefix, once they are re-encrypted.
-   */
+  /** Copies the re-encrypted records from a temporary file, by their mount's storage prefix. */
   private final Map<String, RewrittenArchive.EntryWriter> stagedWriters = new HashMap<>();
 
   private final long sizeBytes;
@@ -40,8 +38,6 @@ final class MountRecords {
   /**
    * Reads the records once, to get their size and hash.
    *
-   * @param prefixes the storage prefixes of the mounts
-   * @param leftOutKeys the storage keys of the records that aren't recovered
    * @param valuesMarkedForRotation the encrypted values that replace those of static roles and
    *     library check-outs, by storage key. They are marked as needing a rotation
    */
@@ -59,13 +55,10 @@ final class MountRecords {
     this.valuesMarkedForRotation = valuesMarkedForRotation;
     RewrittenArchive.CountingOutputStream byteCounter = new RewrittenArchive.CountingOutputStream();
     MessageDigest digest = Sha256.newDigest();
+    OutputStream out = new DigestOutputStream(byteCounter, digest);
     try (EntryReader reader = new EntryReader(older.archive().open())) {
       for (String prefix : this.prefixes) {
-        writeRecords(
-            reader,
-            prefix,
-            EntryReader::serializedEntry,
-            new DigestOutputStream(byteCounter, digest));
+        writeRecords(reader, prefix, EntryReader::serializedEntry, out);
       }
     }
     sizeBytes = byteCounter.count();

@@ -25,10 +25,8 @@ record MountTableWriter(MountTables tables, ChangedEntries changes) {
    */
   void write(List<Mount> mounts, boolean needsVaultFormat) throws IOException {
     for (String table : MountTables.TABLE_KEYS) {
-      write(
-          table,
-          mounts.stream().filter(mount -> mount.table().equals(table)).toList(),
-          needsVaultFormat);
+      List<Mount> wanted = mounts.stream().filter(mount -> mount.table().equals(table)).toList();
+      write(table, wanted, needsVaultFormat);
     }
   }
 

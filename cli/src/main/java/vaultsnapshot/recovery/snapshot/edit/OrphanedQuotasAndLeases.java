@@ -11,10 +11,7 @@ import vaultsnapshot.recovery.snapshot.Namespace;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.EntryReader;
 
-/**
- * Finds the rate limit quotas and leases that belong to mounts and namespaces which aren't
- * restored.
- */
+/** Removes the quotas, and reports the leases, of mounts and namespaces that aren't restored. */
 final class OrphanedQuotasAndLeases {
   private static final String RATE_LIMIT_PREFIX = "sys/quotas/rate-limit/";
   private static final String LEASE_PREFIX = "sys/expire/id/";
@@ -24,7 +21,6 @@ final class OrphanedQuotasAndLeases {
   private final RewriteReport report;
   private final Set<String> leftOutPaths = new HashSet<>();
 
-  /** Namespace paths by storage prefix. */
   private final Map<String, String> namespacePathsByPrefix;
 
   OrphanedQuotasAndLeases(OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
@@ -42,10 +38,7 @@ final class OrphanedQuotasAndLeases {
     leftOutPaths.add(path);
   }
 
-  /**
-   * Removes the reader's current entry if it is a rate limit quota for a mount or namespace that
-   * isn't restored. The server would keep such a quota, but reject every update to it.
-   */
+  /** The server would keep an orphaned rate limit quota, but reject every update to it. */
   void removeIfOrphanedQuota(EntryReader entry) throws IOException {
     String key = entry.key();
     if (key.startsWith(RATE_LIMIT_PREFIX)) {
@@ -60,9 +53,8 @@ final class OrphanedQuotasAndLeases {
   }
 
   /**
-   * Adds the entry with this storage key to the report if it is a lease whose mount isn't restored,
-   * because after a move no cluster will revoke that lease. Token leases are skipped, because their
-   * tokens are removed with them.
+   * After a move, no cluster will revoke a lease whose mount isn't restored. Token leases are
+   * skipped, because their tokens are removed with them.
    */
   void reportIfOrphanedLease(String key) {
     int start = key.indexOf(LEASE_PREFIX);

@@ -18,9 +18,7 @@ import vaultsnapshot.recovery.snapshot.origin.SnapshotOrigin;
  *     a version
  */
 public record Plugin(String name, String version) {
-  /**
-   * The storage prefix of Vault's pinned plugin versions, which override the mounts' own versions.
-   */
+  /** Vault's pinned plugin versions override the mounts' own versions. */
   static final String PIN_PREFIX = SnapshotRewriter.PLUGIN_CATALOG_PREFIX + "pinned/";
 
   private static final Pattern REGISTRATION_KEY =
@@ -36,10 +34,7 @@ public record Plugin(String name, String version) {
         mount.pluginCatalogPath(), Json.text(mount.tableEntry(), "plugin_version").orElse(""));
   }
 
-  /**
-   * Returns the plugins in a snapshot's plugin catalog. This needs no decryption, because the names
-   * and versions are part of the storage keys.
-   */
+  /** Needs no decryption, because the plugins' names and versions are part of the storage keys. */
   public static List<Plugin> registeredIn(SnapshotOrigin snapshot) {
     return registeredIn(snapshot.coreKeys());
   }
@@ -54,12 +49,10 @@ public record Plugin(String name, String version) {
         .toList();
   }
 
-  /** Returns the storage key of the plugin's catalog entry. */
   String registrationKey() {
     return SnapshotRewriter.PLUGIN_CATALOG_PREFIX + name + (version.isEmpty() ? "" : "/" + version);
   }
 
-  /** Returns the plugin's name and version for messages. */
   public String displayName() {
     return Printable.escapeLine((name.replaceFirst(".*?/", "") + " " + version).strip());
   }
@@ -67,10 +60,7 @@ public record Plugin(String name, String version) {
   /** The plugin catalog of a cluster. */
   @FunctionalInterface
   public interface Catalog {
-    /**
-     * Returns the versions of the named plugin that the catalog has. An empty string stands for a
-     * built-in or unversioned plugin.
-     */
+    /** Returns a plugin's versions. An empty string stands for a built-in or unversioned one. */
     Set<String> versions(String name);
 
     default boolean has(Plugin plugin) {

@@ -8,7 +8,6 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 /**
  * Reports what the user must do so that the target cluster can run a plugin.
  *
- * @param targetCatalog the target cluster's plugin catalog
  * @param changes the changes to the snapshot. They must already include those to its plugin
  *     catalog, because a pin or registration that isn't restored doesn't count
  */
@@ -18,7 +17,7 @@ record PluginRequirements(
     ChangedEntries changes,
     RewriteReport report) {
 
-  /** Reports the requirements of the plugin that a mount or database connection at a path uses. */
+  /** Reports the plugin of a mount or database connection. The report appends the paths. */
   void reportFor(Plugin usedPlugin, String path) throws IOException {
     Plugin plugin = withPinnedVersion(usedPlugin);
     Optional<String> binaryName =
@@ -51,10 +50,6 @@ record PluginRequirements(
     }
   }
 
-  /**
-   * Returns the plugin in the version that the snapshot's catalog pins. If there is no pin, or the
-   * pin isn't restored, returns the plugin unchanged.
-   */
   private Plugin withPinnedVersion(Plugin plugin) throws IOException {
     String pinKey = Plugin.PIN_PREFIX + plugin.name();
     if (changes.isRemovedOrReplaced(pinKey)) {

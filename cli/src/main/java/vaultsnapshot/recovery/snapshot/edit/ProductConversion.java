@@ -27,10 +27,7 @@ import vaultsnapshot.recovery.snapshot.storage.StoredJson;
  * doesn't support.
  */
 final class ProductConversion {
-  /**
-   * The storage keys and prefixes whose records are specific to Vault or OpenBao. They are removed,
-   * because the target cluster writes its own.
-   */
+  /** These keys and prefixes are removed, because the target cluster writes its own records. */
   private static final List<String> PRODUCT_SPECIFIC_KEYS =
       List.of("core/root-key", "core/master", "core/versions/");
 
@@ -44,10 +41,7 @@ final class ProductConversion {
   private static final Map<String, Integer> PLUGIN_TYPE_NUMBERS =
       Map.of("auth", 1, "database", 2, "secret", 3);
 
-  /**
-   * The rotation period that replaces a static role's rotation schedule. It is long, so that no
-   * password rotates unexpectedly before the user sets a period.
-   */
+  /** The period is long, so that no password rotates unexpectedly before the user sets one. */
   private static final Duration FALLBACK_ROTATION_PERIOD = Duration.ofDays(365);
 
   private final ServerVersion targetVersion;
@@ -124,7 +118,6 @@ final class ProductConversion {
     }
   }
 
-  /** Reports the tuning options of a restored mount that the target doesn't support. */
   void reportUnsupportedTuning(Mount mount, String path) {
     reportUnsupportedOptions(
         ProductOptions.MOUNT, Json.objectOrEmpty(mount.tableEntry(), "config"), path);
@@ -194,10 +187,6 @@ final class ProductConversion {
     }
   }
 
-  /**
-   * Handles a storage entry that belongs to no restored mount. User lockouts and OpenBao's
-   * workflows are removed and reported, and other entries stay unchanged.
-   */
   void convertOutsideMounts(String key) {
     if (key.startsWith(LOCKED_USERS_PREFIX)) {
       changes.remove(LOCKED_USERS_PREFIX);

@@ -18,10 +18,7 @@ public record RecordChange(
     String key,
     Optional<byte[]> before,
     Optional<byte[]> after) {
-  /**
-   * Returns whether the record's current content is the same as when the plan was made, or already
-   * is the content to write.
-   */
+  /** Returns whether the record is still as planned, or already has the content to write. */
   boolean appliesTo(Optional<byte[]> content) {
     return isSame(content, before) || isSame(content, after);
   }
@@ -30,10 +27,7 @@ public record RecordChange(
     return Arrays.equals(one.orElse(null), other.orElse(null));
   }
 
-  /**
-   * Returns only the item's path. The content is secret, and a storage key can contain the hash of
-   * a secret.
-   */
+  /** Omits the content, which is secret, and the key, which can contain the hash of a secret. */
   @Override
   public String toString() {
     return itemPath;

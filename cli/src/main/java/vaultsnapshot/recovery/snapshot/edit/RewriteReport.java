@@ -7,10 +7,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import vaultsnapshot.core.text.Printable;
 
-/**
- * Lists everything that won't work in the target cluster as it did in the source cluster, after a
- * snapshot is rewritten for a restore.
- */
+/** Lists what a rewritten snapshot changes for the target cluster, as one line per reason. */
 public final class RewriteReport {
   private final Map<String, Set<String>> widenedAccess = new TreeMap<>();
   private final Map<String, Set<String>> externalRequirements = new TreeMap<>();
@@ -44,18 +41,13 @@ public final class RewriteReport {
     conversions.computeIfAbsent(change, _ -> new TreeSet<>()).add(path);
   }
 
-  /**
-   * Reports an ACL policy that the target cluster can't parse, with the manual step that fixes it.
-   */
+  /** Reports an ACL policy that the target can't parse, with the manual step that fixes it. */
   void addUnparsablePolicy(String task, String path) {
     addManualStep(task, path);
     unparsablePolicies.add(path);
   }
 
-  /**
-   * Returns the paths of the ACL policies that the target cluster can't parse, and that the user
-   * must rewrite.
-   */
+  /** Returns paths, unlike the other getters, which return formatted lines. */
   public Set<String> unparsablePolicies() {
     return unparsablePolicies;
   }
@@ -72,12 +64,10 @@ public final class RewriteReport {
     return lines(externalRequirements);
   }
 
-  /** Returns one line for each reason why data isn't restored, with all affected paths. */
   public List<String> leftOut() {
     return lines(leftOut);
   }
 
-  /** Returns one line for each manual step that the user must take, with all affected paths. */
   public List<String> manualSteps() {
     return lines(manualSteps);
   }

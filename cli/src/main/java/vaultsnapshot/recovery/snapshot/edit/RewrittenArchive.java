@@ -31,20 +31,13 @@ public final class RewrittenArchive {
   private final OpenSnapshot target;
   private final EntryWriter entryWriter;
 
-  /**
-   * The size of {@code state.bin}, which holds all storage entries, or 0 until it is first
-   * computed.
-   */
+  /** The size of {@code state.bin}, which holds all storage entries, or 0 until it is computed. */
   private long stateBytes;
 
   /**
-   * Creates an archive with the given storage entries.
+   * Creates an archive with the time and {@code meta.json} of the original snapshot.
    *
-   * @param originalSnapshot the snapshot whose time and {@code meta.json} are copied into the
-   *     archive
-   * @param target a snapshot of the cluster that will restore the archive, and whose seal encrypts
-   *     the checksums
-   * @throws IOException if the original snapshot has content that the CLI doesn't recognize
+   * @param target a snapshot of the cluster whose seal encrypts the checksums
    */
   RewrittenArchive(OpenSnapshot originalSnapshot, OpenSnapshot target, EntryWriter entryWriter)
       throws IOException {
@@ -106,10 +99,7 @@ public final class RewrittenArchive {
     };
   }
 
-  /**
-   * Waits for the thread that writes the archive, and rethrows its failure. The reader of the pipe
-   * would otherwise see only an early EOF.
-   */
+  /** Rethrows the writer's failure. The reader would otherwise see only an early EOF. */
   private static void requireSuccess(Future<Boolean> writer) throws IOException {
     try {
       Task.await(writer);
@@ -150,10 +140,7 @@ public final class RewrittenArchive {
     writeEntry(out, entry.toByteArray());
   }
 
-  /**
-   * Writes a serialized storage entry, as {@link EntryReader#entry} returns it, preceded by its
-   * length.
-   */
+  /** Writes an {@link EntryReader#serializedEntry}, preceded by its length. */
   static void writeEntry(OutputStream out, byte[] entry) throws IOException {
     ByteArrayOutputStream length = new ByteArrayOutputStream();
     ProtobufMessage.writeVarint(length, entry.length);

@@ -156,10 +156,7 @@ public final class RootTokens {
         Instant.ofEpochSecond(Json.wholeNumber(record, "creation_time").orElse(0L)));
   }
 
-  /**
-   * Maps the salted hash of each token, and of its accessor, to the hash that the same value has
-   * with {@code newSalt}.
-   */
+  /** Maps the hash of each token, and of its accessor, to its hash with {@code newSalt}. */
   private static Map<String, String> newHashByOldHash(
       Collection<JsonObject> tokens, byte[] salt, byte[] newSalt) throws IOException {
     Map<String, String> newHashes = new HashMap<>();

@@ -24,11 +24,6 @@ final class RotatedRecords {
 
   private RotatedRecords() {}
 
-  /**
-   * Returns whether the change only rotates an existing key or password.
-   *
-   * @param clusterMounts the running cluster's mounts
-   */
   static boolean isRotation(RecordChange change, SnapshotMounts clusterMounts) throws IOException {
     NamespacedMount mount = clusterMounts.byUuid(change.mountUuid()).orElse(null);
     if (mount == null
@@ -69,9 +64,7 @@ final class RotatedRecords {
     return UpgradeRules.withoutUnsetFields(StoredJson.parse(record, content)).getAsJsonObject();
   }
 
-  /**
-   * A recreated or trimmed key fails this check, because it lacks one of the cluster's versions.
-   */
+  /** A recreated or trimmed key fails this check, because it lacks a version of the cluster's. */
   private static boolean isRotatedKey(JsonObject clusterContent, JsonObject newerContent) {
     JsonObject clusterVersions = extractVersions(clusterContent);
     JsonObject newerVersions = extractVersions(newerContent);

@@ -20,20 +20,14 @@ public final class UnknownContentCheck {
 
   private UnknownContentCheck() {}
 
-  /**
-   * The refusal to rewrite a snapshot with unknown content. It ends the command, even if the
-   * rewrite was part of an optional check.
-   */
+  /** This refusal ends the command, even if the rewrite was part of an optional check. */
   public static final class Refusal extends ExplainedException {
     private Refusal(String message) {
       super(message);
     }
   }
 
-  /**
-   * Refuses a snapshot with unknown content. This reads the archive again, unless it is already
-   * unpacked.
-   */
+  /** Reads the archive again, unless it is already unpacked. */
   public static void requireNone(String subject, OpenSnapshot snapshot) throws IOException {
     SealedSnapshot.Archive originalArchive = snapshot.archive().original();
     if (originalArchive instanceof PackedArchive packed) {
@@ -47,12 +41,7 @@ public final class UnknownContentCheck {
     }
   }
 
-  /**
-   * Refuses a snapshot if verifying its archive found unknown content.
-   *
-   * @param subject the words that name the snapshot at the start of the error message
-   * @param unknownContent descriptions of the unknown content, from the archive verifier
-   */
+  /** Refuses what the archive verifier found. The error message starts with {@code subject}. */
   public static void requireNone(String subject, List<String> unknownContent)
       throws ExplainedException {
     if (!unknownContent.isEmpty()) {

@@ -25,11 +25,7 @@ record VersionGuard(ServerVersion snapshotVersion, ServerVersion clusterVersion)
     }
   }
 
-  /**
-   * Fails unless the cluster can read what these changes write.
-   *
-   * @param clusterMounts the running cluster's mounts
-   */
+  /** Fails unless the cluster can read what these changes write. See {@link RotatedRecords}. */
   void requireReadable(SnapshotMerge.Changes changes, SnapshotMounts clusterMounts)
       throws IOException {
     requireSameProduct();

@@ -15,23 +15,17 @@ public final class Alias {
     this.storedMessage = storedMessage;
   }
 
-  /** Creates an alias from its JSON in an API response. */
   static Alias fromApi(JsonObject apiJson) {
+    Map<String, Integer> textFields =
+        Map.of(
+            "id", AliasField.ID,
+            "canonical_id", AliasField.CANONICAL_ID,
+            "mount_accessor", AliasField.MOUNT_ACCESSOR,
+            "name", AliasField.NAME);
+    JsonObject metadata = Json.objectOrEmpty(apiJson, "custom_metadata");
     return new Alias(
-        Identity.messageFromStrings(
-                apiJson,
-                Map.of(
-                    "id",
-                    AliasField.ID,
-                    "canonical_id",
-                    AliasField.CANONICAL_ID,
-                    "mount_accessor",
-                    AliasField.MOUNT_ACCESSOR,
-                    "name",
-                    AliasField.NAME))
-            .withMessages(
-                AliasField.CUSTOM_METADATA,
-                Identity.toMapEntries(Json.objectOrEmpty(apiJson, "custom_metadata")))
+        Identity.messageFromStrings(apiJson, textFields)
+            .withMessages(AliasField.CUSTOM_METADATA, Identity.toMapEntries(metadata))
             .withFlag(AliasField.LOCAL, Json.flag(apiJson, "local").orElse(false)));
   }
 
@@ -72,18 +66,12 @@ public final class Alias {
     return Identity.mapEntriesToJson(storedMessage.messages(AliasField.CUSTOM_METADATA));
   }
 
-  /**
-   * Returns whether the alias belongs to a local (unreplicated) auth method. The server stores such
-   * an alias separately from its entity.
-   */
+  /** The server stores an alias of a local (unreplicated) auth method apart from its entity. */
   public boolean isLocal() {
     return storedMessage.number(AliasField.LOCAL) != 0;
   }
 
-  /**
-   * Returns the auth method's mount accessor and the alias's name, as {@code ACCESSOR/NAME}. Unlike
-   * the ID, this stays the same when the alias is recreated.
-   */
+  /** Returns {@code ACCESSOR/NAME}, which, unlike the ID, stays the same in a recreated alias. */
   public String accessorAndName() {
     return accessor() + "/" + name();
   }

@@ -32,12 +32,10 @@ public final class ApiFields {
     return WORD_BOUNDARY.matcher(storedText).replaceAll("_").toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the API's name for a field of a storage record. */
   public static String apiNameOfStoredField(String field) {
     return apiNameOfPlanField(snakeCase(field));
   }
 
-  /** Returns the API's name for a field of a plan or diff. */
   public static String apiNameOfPlanField(String name) {
     return IRREGULAR_NAMES.getOrDefault(name, name);
   }

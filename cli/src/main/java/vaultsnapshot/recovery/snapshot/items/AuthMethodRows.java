@@ -14,10 +14,7 @@ import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.mounts.AuthMethodKind;
 
-/**
- * The {@link ItemTable} rows, which map storage records to items, for the auth methods that Vault
- * and OpenBao have built in.
- */
+/** The {@link ItemTable} rows for built-in auth methods. {@link EngineRows} explains the format. */
 final class AuthMethodRows {
   private AuthMethodRows() {}
 

@@ -9,9 +9,7 @@ import java.util.TreeMap;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 
-/**
- * The configuration of Raft autopilot, which is stored in {@code core/} and belongs to no mount.
- */
+/** Raft autopilot's configuration, which is stored in {@code core/} and belongs to no mount. */
 public final class Autopilot {
   /** The API path of the autopilot configuration, below {@code sys/}. */
   public static final String API_PATH = "storage/raft/autopilot/configuration";
@@ -28,10 +26,7 @@ public final class Autopilot {
         "server_stabilization_time", "10s");
   }
 
-  /**
-   * Converts the stored autopilot configuration to the API's format. The server stores a zero for
-   * each setting that has its default, so this fills in the defaults.
-   */
+  /** Fills in the defaults, because the server stores a zero for a setting that has its default. */
   public static JsonObject toApiSettings(JsonObject storedConfig) {
     JsonObject settings = defaults();
     for (String name : storedConfig.keySet()) {

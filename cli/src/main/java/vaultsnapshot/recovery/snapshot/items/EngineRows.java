@@ -19,17 +19,11 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
  * Vault and OpenBao have built in.
  */
 final class EngineRows {
-  /**
-   * The fields that an Azure secrets engine or auth method changes when it rotates its root
-   * credentials.
-   */
+  /** The fields that change when an Azure engine or auth method rotates its root credentials. */
   static final String AZURE_ROTATED_FIELDS =
       "client_secret_key_id new_client_secret new_client_secret_key_id new_client_secret_created new_client_secret_expiration_date root_password_expiration_date";
 
-  /**
-   * The fields that identify a database connection's user and server. The list has several names
-   * for the server's address, because each plugin uses its own.
-   */
+  /** Identify a connection's user and server. Each plugin has its own name for the address. */
   private static final String DATABASE_ACCOUNT_FIELDS =
       "connection_details.username connection_details.connection_url connection_details.url connection_details.host connection_details.hosts connection_details.port";
 
@@ -126,7 +120,6 @@ final class EngineRows {
                 json("role/.+", "$0").withCredentials("token token_id"))));
   }
 
-  /** Returns the row for {@code config/access} of the Consul and Nomad secrets engines. */
   private static RecordType consulOrNomadAccess() {
     return json("config/access", "$0")
         .withAccount("token", "address")

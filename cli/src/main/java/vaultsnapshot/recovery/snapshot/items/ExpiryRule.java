@@ -11,28 +11,19 @@ import java.util.Base64;
 import java.util.Optional;
 import vaultsnapshot.core.text.Json;
 
-/**
- * A rule that reads an item's expiry time from its fields. After that time, the server may delete
- * the item on its own.
- */
+/** Reads an item's expiry time, after which the server may delete the item on its own. */
 @FunctionalInterface
 interface ExpiryRule {
   ExpiryRule NEVER = _ -> Optional.empty();
 
-  /**
-   * Returns the expiry time of the item with these fields, or nothing if it has none or the time
-   * can't be parsed.
-   */
+  /** Returns nothing if the item has no expiry time, or the time can't be parsed. */
   Optional<Instant> expiryTimeOf(JsonObject fields);
 
   static ExpiryRule fromField(String field) {
     return fields -> Json.text(fields, field).flatMap(ExpiryRule::parseTime);
   }
 
-  /**
-   * Returns a rule that uses the {@code notAfter} time of the certificate in this field, which is
-   * PEM or base64-encoded DER.
-   */
+  /** Uses the {@code notAfter} time of a certificate in PEM or base64-encoded DER. */
   static ExpiryRule ofCertificate(String field) {
     return fields -> Json.text(fields, field).flatMap(ExpiryRule::parseCertificateExpiry);
   }

@@ -34,9 +34,6 @@ public record FieldChange(
     return new FieldChange(name, credential, from, to, removedElements, addedElements);
   }
 
-  /**
-   * Returns a copy in which the given function has replaced each removed and added ID with a name.
-   */
   public FieldChange withIdsReplacedByNames(UnaryOperator<String> idToName) {
     return withElements(
         removed.stream().map(idToName).sorted().toList(),

@@ -37,10 +37,7 @@ import vaultsnapshot.core.text.Json;
 public final class FieldRules {
   private static final String ZERO_TIME = "0001-01-01T00:00:00Z";
 
-  /**
-   * Maps a field's stored name to its name in the API, for the fields whose API name can't be
-   * derived.
-   */
+  /** The API names that can't be derived, by stored name. */
   private static final Map<String, String> API_NAMES =
       Map.of(
           "PasswordHash", "password",
@@ -74,20 +71,14 @@ public final class FieldRules {
    */
   public record AccountFields(List<String> passwordFields, List<String> fieldsBoundToPassword) {}
 
-  /**
-   * Returns new rules for an item in the API's format. They allow displaying every number and
-   * boolean, because those aren't secret.
-   */
+  /** Returns new rules that may display every number and boolean, because those aren't secret. */
   public static FieldRules forApiFormat() {
     FieldRules rules = new FieldRules();
     rules.showsNumbersAndBooleans = true;
     return rules;
   }
 
-  /**
-   * Marks these fields as safe to display. If such a field is a list, the order of its elements is
-   * ignored in comparisons.
-   */
+  /** Marks these fields as safe to display. Lists among them are compared without order. */
   public FieldRules showValues(String fields) {
     return addFields(shownFields, fields);
   }
@@ -115,13 +106,7 @@ public final class FieldRules {
     return addFields(credentialFields, fields);
   }
 
-  /**
-   * Declares an account in an external system, whose fields are only valid together.
-   *
-   * @param passwordFields the fields that hold the account's secret, which are marked as
-   *     credentials
-   * @param otherFields the fields that the secret is tied to, such as a username and URL
-   */
+  /** Declares {@link AccountFields}, and marks the password fields as credentials. */
   FieldRules addAccount(String passwordFields, String otherFields) {
     Set<String> boundFields = new LinkedHashSet<>();
     addFields(boundFields, otherFields);
@@ -129,9 +114,7 @@ public final class FieldRules {
     return markCredentials(passwordFields);
   }
 
-  /**
-   * Excludes these fields from comparisons, typically because the server changes them on its own.
-   */
+  /** Excludes these fields from comparisons, typically because the server changes them itself. */
   public FieldRules ignore(String fields) {
     return addFields(ignoredFields, fields);
   }
@@ -139,8 +122,6 @@ public final class FieldRules {
   /**
    * Marks fields whose values the server downloads from a URL, such as a CRL's serial numbers. They
    * count as equal if both states of the item have the same URL.
-   *
-   * @param urlField the name of the field that holds the URL
    */
   FieldRules markDownloaded(String fields, String urlField) {
     addressField = urlField;
@@ -164,10 +145,7 @@ public final class FieldRules {
     return addFields(serverDefinedObjects, fields);
   }
 
-  /**
-   * Sets the values that fields have when they are missing from an item. Only defaults other than
-   * Go's zero values need to be listed.
-   */
+  /** Sets the values of missing fields. Go's zero values don't need to be listed. */
   public FieldRules addDefaults(JsonObject values) {
     defaults.asMap().putAll(values.asMap());
     return this;
@@ -225,8 +203,7 @@ public final class FieldRules {
   }
 
   /**
-   * Returns a copy of a record in which the nested objects that the rules refer to are replaced by
-   * top-level fields named {@code a.b}.
+   * Returns a copy in which the nested objects that the rules refer to become {@code a.b} fields.
    */
   public JsonObject flatten(JsonObject record) {
     JsonObject flatRecord = new JsonObject();
@@ -243,10 +220,7 @@ public final class FieldRules {
     return flatRecord;
   }
 
-  /**
-   * Turns top-level fields named {@code a.b} back into nested objects, which reverses {@link
-   * #flatten}.
-   */
+  /** Reverses {@link #flatten}. Entries named {@code a.b} win over a field named {@code a}. */
   public JsonObject unflatten(JsonObject flatRecord) {
     JsonObject record = new JsonObject();
     for (String field : flatRecord.keySet()) {
@@ -262,10 +236,7 @@ public final class FieldRules {
     return record;
   }
 
-  /**
-   * Copies these fields from one state of an item to another, and removes those that the source
-   * lacks.
-   */
+  /** Copies these fields into {@code target}, and removes those that {@code source} lacks. */
   public static void copyFields(Collection<String> fields, JsonObject source, JsonObject target) {
     for (String field : fields) {
       if (source.has(field)) {
@@ -276,10 +247,7 @@ public final class FieldRules {
     }
   }
 
-  /**
-   * Returns those of the given fields that differ between two states of an item, even if the rules
-   * say to ignore them.
-   */
+  /** Returns those of the given fields that differ, even if the rules say to ignore them. */
   public List<String> differingFields(Collection<String> fields, JsonObject one, JsonObject other) {
     boolean hasSameAddress =
         isSet(one.get(addressField)) && one.get(addressField).equals(other.get(addressField));
@@ -289,10 +257,7 @@ public final class FieldRules {
         .toList();
   }
 
-  /**
-   * Returns the stored names of all fields that differ between two states of an item, except the
-   * ignored fields.
-   */
+  /** Returns the stored names of all fields that differ, except the ignored ones. */
   public List<String> differingFields(JsonObject one, JsonObject other) {
     Set<String> fields = new LinkedHashSet<>(one.keySet());
     fields.addAll(other.keySet());
@@ -300,10 +265,7 @@ public final class FieldRules {
     return differingFields(fields, one, other);
   }
 
-  /**
-   * Returns a change for each field that differs between two states of an item. The changes contain
-   * no value that may be secret.
-   */
+  /** Returns a change for each differing field. The changes contain no value that may be secret. */
   public List<FieldChange> changesBetween(JsonObject from, JsonObject to) {
     return differingFields(from, to).stream()
         .map(
@@ -325,10 +287,7 @@ public final class FieldRules {
     return isEntryOfMap || isSet(value) ? value : JsonNull.INSTANCE;
   }
 
-  /**
-   * Returns whether a value differs from Go's zero value, which the server stores for an unset
-   * field.
-   */
+  /** The server stores Go's zero value for an unset field. */
   public static boolean isSet(@Nullable JsonElement value) {
     if (!(value instanceof JsonPrimitive primitive)) {
       return value != null && !isEmpty(value);
@@ -390,10 +349,7 @@ public final class FieldRules {
     return value.isJsonNull();
   }
 
-  /**
-   * Returns a stored field's name in plans and diffs. See also {@link
-   * ApiFields#apiNameOfPlanField}.
-   */
+  /** Returns a stored field's name in plans and diffs. {@link ApiFields} has the API's name. */
   public static String planFieldName(String field) {
     String name = API_NAMES.getOrDefault(field, field.substring(field.indexOf('.') + 1));
     return ApiFields.snakeCase(name);
@@ -418,10 +374,7 @@ public final class FieldRules {
     return elementsOf(list).stream().filter(member -> !otherElements.contains(member)).toList();
   }
 
-  /**
-   * Formats a field's value for display. An unset value is shown as "false", "0" or "none",
-   * depending on the type of {@code other}, the field's value in the item's other state.
-   */
+  /** Shows an unset value as "false", "0" or "none", by the type of the other state's value. */
   private String formatValue(String field, JsonElement value, JsonElement other) {
     if (value instanceof JsonPrimitive primitive) {
       return durationFields.contains(field) && primitive.isNumber()

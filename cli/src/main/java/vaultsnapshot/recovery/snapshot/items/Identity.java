@@ -41,9 +41,7 @@ public final class Identity {
     ENTITY,
     INTERNAL_GROUP,
     EXTERNAL_GROUP,
-    /**
-     * An alias of a local (unreplicated) auth method, which is stored separately from its entity.
-     */
+    /** An alias of a local (unreplicated) auth method, which is stored apart from its entity. */
     LOCAL_ALIAS
   }
 
@@ -61,10 +59,7 @@ public final class Identity {
     return new Identity(isExternal ? Kind.EXTERNAL_GROUP : Kind.INTERNAL_GROUP, storedMessage);
   }
 
-  /**
-   * Creates an entity or group from its JSON in an API response. The result has no MFA secrets,
-   * because the API doesn't return them.
-   */
+  /** The result has no MFA secrets, because the API doesn't return them. */
   public static Identity fromApi(JsonObject apiJson) {
     List<ProtobufMessage> metadata = toMapEntries(Json.objectOrEmpty(apiJson, "metadata"));
     List<String> policies = Json.texts(apiJson, "policies");
@@ -91,11 +86,7 @@ public final class Identity {
                 .stream());
   }
 
-  /**
-   * Copies string fields of an API response into a new protobuf message.
-   *
-   * @param fieldNumbers the protobuf field number for each field name in the response
-   */
+  /** Copies string fields of an API response into the protobuf fields with the given numbers. */
   static ProtobufMessage messageFromStrings(JsonObject apiJson, Map<String, Integer> fieldNumbers) {
     ProtobufMessage message = ProtobufMessage.empty();
     for (Map.Entry<String, Integer> field : fieldNumbers.entrySet()) {
@@ -177,10 +168,7 @@ public final class Identity {
     return storedMessage.messages(aliasesField()).stream().map(Alias::new).toList();
   }
 
-  /**
-   * Returns the IDs of an internal group's member entities. The list is empty for an external
-   * group, because logins determine its members.
-   */
+  /** Returns no entities for an external group, because logins determine its members. */
   public List<String> memberIds() {
     return kind == Kind.INTERNAL_GROUP ? allMemberIds() : List.of();
   }
@@ -189,7 +177,6 @@ public final class Identity {
     return isGroup() ? storedMessage.texts(GroupField.MEMBER_ENTITY_IDS) : List.of();
   }
 
-  /** Returns the IDs of this group's parent groups. */
   public List<String> parentIds() {
     return isGroup() ? storedMessage.texts(GroupField.PARENT_GROUP_IDS) : List.of();
   }
@@ -218,10 +205,7 @@ public final class Identity {
     };
   }
 
-  /**
-   * Returns the identity's API path by name, and the API paths of its local aliases, all relative
-   * to {@code identity/}.
-   */
+  /** Returns {@link #path}, and the paths of the identity's local aliases. */
   public Stream<String> itemPaths() {
     return Stream.concat(
         Stream.of(path()), aliases().stream().filter(Alias::isLocal).map(Alias::path));
@@ -232,26 +216,16 @@ public final class Identity {
     return (isEntity() ? "entity/id/" : "group/id/") + id();
   }
 
-  /**
-   * Returns the identity's path in lowercase, as a map key that compares names as the server does,
-   * ignoring case.
-   */
+  /** Returns the path in lowercase, because the server ignores case when it compares names. */
   public String nameKey() {
     return path().toLowerCase(Locale.ROOT);
   }
 
-  /**
-   * Returns the {@link #aliasNameKey} (mount accessor and name, ignoring case) of each of this
-   * identity's aliases.
-   */
   public List<String> aliasNameKeys() {
     return aliases().stream().map(this::aliasNameKey).toList();
   }
 
-  /**
-   * Returns the values that no other identity's aliases may share: each alias's ID, and its {@code
-   * aliasNameKey} (mount accessor and name).
-   */
+  /** Returns the values that no other identity's aliases may share. */
   List<String> aliasIdsAndNameKeys() {
     return Stream.concat(aliasNameKeys().stream(), aliases().stream().map(Alias::id)).toList();
   }
@@ -269,10 +243,6 @@ public final class Identity {
     return GENERATED_NAME.matcher(name).matches();
   }
 
-  /**
-   * Returns whether this entity appears to have been auto-created by a login: it has a generated
-   * name, and no policies or metadata.
-   */
   public boolean isAutoCreatedByLogin() {
     boolean hasGeneratedName = isEntity() && isGeneratedName(name());
     return hasGeneratedName && policies().isEmpty() && metadata().isEmpty();
@@ -287,10 +257,7 @@ public final class Identity {
         storedMessage.withMessages(aliasesField(), aliases.map(Alias::storedMessage).toList()));
   }
 
-  /**
-   * Returns a copy with this alias, which replaces any alias of the same auth method. An entity can
-   * have only one alias per auth method.
-   */
+  /** Replaces any alias of the same auth method, because an entity can have only one. */
   public Identity withAlias(Alias alias) {
     Stream<Alias> otherAliases =
         aliases().stream().filter(other -> !other.accessor().equals(alias.accessor()));
@@ -328,15 +295,10 @@ public final class Identity {
     return withAliases(aliases().stream().filter(alias -> !alias.id().equals(id)));
   }
 
-  /** Returns a copy without aliases, member entities and parent groups. */
   public Identity withoutAliasesAndMemberships() {
     return withAliases(Stream.of()).withMemberIds(List.of()).withParentIds(List.of());
   }
 
-  /**
-   * Returns the identity's name, disabled flag, policies and metadata, but not its aliases,
-   * memberships or MFA secrets.
-   */
   public JsonObject settings() {
     return Json.of(
         "name", name(), "disabled", isDisabled(), "policies", policies(), "metadata", metadata());
@@ -353,12 +315,9 @@ public final class Identity {
     Map<String, Integer> fieldNumbers =
         isEntity()
             ? Map.of(
-                "name",
-                EntityField.NAME,
-                "metadata",
-                EntityField.METADATA,
-                "disabled",
-                EntityField.DISABLED)
+                "name", EntityField.NAME,
+                "metadata", EntityField.METADATA,
+                "disabled", EntityField.DISABLED)
             : Map.of("name", GroupField.NAME, "metadata", GroupField.METADATA);
     ProtobufMessage changedMessage =
         storedMessage.withTexts(policiesField(), Json.texts(settings, "policies"));
@@ -400,22 +359,16 @@ public final class Identity {
     Map<String, ProtobufMessage> laterSecrets = later.mfaSecrets();
     for (Map.Entry<String, ProtobufMessage> secret : mfaSecrets().entrySet()) {
       byte[] earlierValue = secret.getValue().bytes(MapEntryField.VALUE);
-      byte[] laterValue =
-          laterSecrets
-              .getOrDefault(secret.getKey(), ProtobufMessage.empty())
-              .bytes(MapEntryField.VALUE);
-      if (!Arrays.equals(earlierValue, laterValue)) {
+      ProtobufMessage laterPair =
+          laterSecrets.getOrDefault(secret.getKey(), ProtobufMessage.empty());
+      if (!Arrays.equals(earlierValue, laterPair.bytes(MapEntryField.VALUE))) {
         return true;
       }
     }
     return false;
   }
 
-  /**
-   * Returns a copy of this entity that has exactly the given MFA secrets.
-   *
-   * @param sources for each MFA method's ID, the entity from which that method's secret is copied
-   */
+  /** Returns a copy with only these MFA methods' secrets, each taken from the given entity. */
   public Identity withMfaSecrets(Map<String, Identity> sources) {
     List<ProtobufMessage> secrets = new ArrayList<>();
     sources.forEach(
@@ -464,30 +417,18 @@ public final class Identity {
         .forEach((method, pair) ->
             secrets.addProperty(method, Sha256.hex(pair.bytes(MapEntryField.VALUE))));
     return Json.of(
-        "name",
-        name(),
-        "type",
-        type(),
-        "policies",
-        policies(),
-        "disabled",
-        isDisabled(),
-        "members",
-        memberIds(),
-        "parent_groups",
-        parentIds(),
-        "aliases",
-        aliases().stream().map(Alias::accessorAndName).sorted().toList(),
-        ALIAS_IDS_FIELD,
-        aliases().stream().map(Alias::id).sorted().toList(),
-        "canonical_id",
-        kind == Kind.LOCAL_ALIAS ? aliases().getFirst().ownerId() : "",
-        "metadata",
-        metadata(),
-        "custom_metadata",
-        customMetadata,
-        "mfa_secrets",
-        secrets);
+        "name", name(),
+        "type", type(),
+        "policies", policies(),
+        "disabled", isDisabled(),
+        "members", memberIds(),
+        "parent_groups", parentIds(),
+        "aliases", aliases().stream().map(Alias::accessorAndName).sorted().toList(),
+        "alias_ids", aliases().stream().map(Alias::id).sorted().toList(),
+        "canonical_id", kind == Kind.LOCAL_ALIAS ? aliases().getFirst().ownerId() : "",
+        "metadata", metadata(),
+        "custom_metadata", customMetadata,
+        "mfa_secrets", secrets);
   }
 
   /** Returns "internal" or "external" for a group, as in the API, and an empty string otherwise. */
@@ -499,10 +440,6 @@ public final class Identity {
     };
   }
 
-  /**
-   * Returns whether two states of an identity have aliases with the same mount accessors and names
-   * but different IDs, which means that an alias was recreated.
-   */
   public static boolean hasRecreatedAliases(ItemPart one, ItemPart other) {
     boolean hasSameAliasNames = one.fields().get("aliases").equals(other.fields().get("aliases"));
     return hasSameAliasNames
@@ -510,8 +447,7 @@ public final class Identity {
   }
 
   /**
-   * Compares this identity with a later state of it, by the same rules as {@code diff}. Each field
-   * change in the result leads from the later state back to this one.
+   * Compares as {@code diff} does. Each field change leads from the later state back to this one.
    */
   public ItemComparison compareWithLater(Identity later) {
     return ItemComparison.laterToEarlier(

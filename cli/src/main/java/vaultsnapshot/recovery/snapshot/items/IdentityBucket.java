@@ -48,10 +48,7 @@ public final class IdentityBucket {
       this.type = type;
     }
 
-    /**
-     * Returns the storage key, relative to the identity mount, of the bucket that holds the entity
-     * or group with this ID.
-     */
+    /** Returns the storage key of this ID's bucket, relative to the identity mount. */
     public String relativeKeyFor(String id) {
       try {
         return storagePrefix
@@ -64,12 +61,7 @@ public final class IdentityBucket {
 
   private IdentityBucket() {}
 
-  /**
-   * Parses the decrypted content of an identity storage bucket. Empty content gives an empty
-   * bucket.
-   *
-   * @param key the bucket's storage key, for the error message
-   */
+  /** Parses a decrypted bucket, which may be empty. The key is only for the error message. */
   public static IdentityBucket read(String key, byte[] content) throws ExplainedException {
     IdentityBucket bucket = new IdentityBucket();
     try {
@@ -113,10 +105,7 @@ public final class IdentityBucket {
     return identities;
   }
 
-  /**
-   * Adds or replaces the message for this entity or group ID, or removes it if {@code message} is
-   * empty.
-   */
+  /** Adds or replaces the message for an entity or group, or removes it if the message is empty. */
   public void put(Kind kind, String id, Optional<ProtobufMessage> message) {
     if (message.isEmpty()) {
       items.remove(id);
@@ -135,8 +124,6 @@ public final class IdentityBucket {
 
   /**
    * Serializes the bucket without compression. The server compresses buckets, but reads both forms.
-   *
-   * @param relativeKey the bucket's storage key, relative to the identity mount
    */
   public byte[] toBytes(String relativeKey) {
     return ProtobufMessage.empty()

@@ -16,7 +16,6 @@ public record IdentityChange(
     String id,
     Optional<Identity> before,
     Optional<Identity> after) {
-  /** Returns whether the identity is unchanged since the plan was made. */
   public boolean isUnchangedSincePlanning(Optional<Identity> current) {
     if (before.isEmpty() || current.isEmpty()) {
       return before.isEmpty() && current.isEmpty();

@@ -21,18 +21,13 @@ import java.util.stream.Stream;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.names.PolicyName;
 
-/**
- * All entities and groups of a namespace. The server stores local aliases separately, but this
- * class adds them to their entities.
- */
+/** All entities and groups of a namespace. Entities include their local aliases. */
 public final class IdentityStore {
   private final Map<String, Identity> byId;
   private final Map<String, Identity> byName = new HashMap<>();
   private final Map<String, Identity> byAlias = new HashMap<>();
 
-  /**
-   * Maps an entity's ID to the groups that it is a member of, and a group's ID to its child groups.
-   */
+  /** Maps an entity's ID to its groups, and a group's ID to its child groups. */
   private final Map<String, List<Identity>> groupsByReferencedId = new HashMap<>();
 
   private IdentityStore(Map<String, Identity> byId) {
@@ -100,10 +95,7 @@ public final class IdentityStore {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /**
-   * Returns the names of the entities that are members of both this state of a group and its older
-   * state. Members are matched by ID.
-   */
+  /** Returns the names of the members that both states of a group have, matched by ID. */
   public Set<String> commonMemberNames(Identity group, Identity olderGroup) {
     Set<String> ids = new HashSet<>(group.allMemberIds());
     ids.retainAll(Set.copyOf(olderGroup.allMemberIds()));
@@ -142,18 +134,12 @@ public final class IdentityStore {
     return Optional.ofNullable(byId.get(id));
   }
 
-  /**
-   * Returns the entity or group in this store that has the same name as {@code other}, ignoring
-   * case. An entity never matches a group.
-   */
+  /** Ignores case. An entity never matches a group. */
   public Optional<Identity> findWithSameName(Identity other) {
     return Optional.ofNullable(byName.get(other.nameKey()));
   }
 
-  /**
-   * Returns the entity or group that has the alias with this ID or login key. See {@link
-   * Identity#aliasIdsAndNameKeys}.
-   */
+  /** Takes one of the {@link Identity#aliasIdsAndNameKeys}. */
   private Optional<Identity> findByAlias(String key) {
     return Optional.ofNullable(byAlias.get(key));
   }

@@ -6,23 +6,15 @@ import java.util.List;
 /**
  * The differences between an earlier and a later state of a stored item.
  *
- * @param fieldChanges the changed fields, from the earlier to the later state for {@code
- *     earlierToLater}, and the reverse for {@code laterToEarlier}
  * @param isRecreated whether the item was deleted and recreated under the same name
  */
 public record ItemComparison(List<FieldChange> fieldChanges, boolean isRecreated) {
-  /**
-   * Compares an item with a later state of it. Each field change leads from the earlier state to
-   * the later one.
-   */
+  /** Each field change leads from the earlier state to the later one. */
   public static ItemComparison earlierToLater(ItemPart earlier, ItemPart later) {
     return of(earlier, later, earlier, later);
   }
 
-  /**
-   * Compares an item with a later state of it. Each field change leads from the later state back to
-   * the earlier one.
-   */
+  /** Each field change leads from the later state back to the earlier one. */
   public static ItemComparison laterToEarlier(ItemPart earlier, ItemPart later) {
     return of(earlier, later, later, earlier);
   }
@@ -57,12 +49,10 @@ public record ItemComparison(List<FieldChange> fieldChanges, boolean isRecreated
     return fieldChanges.isEmpty() && !isRecreated;
   }
 
-  /** Returns the names of the credentials that differ. */
   public List<String> changedCredentialNames() {
     return fieldChanges.stream().filter(FieldChange::credential).map(FieldChange::name).toList();
   }
 
-  /** Returns the changes of the fields that aren't credentials. */
   public List<FieldChange> nonCredentialChanges() {
     return fieldChanges.stream().filter(field -> !field.credential()).toList();
   }

@@ -21,10 +21,7 @@ import vaultsnapshot.recovery.snapshot.kv.KvVersionReader;
  * several records. A part's fields can contain secrets.
  */
 public final class ItemPart {
-  /**
-   * The name of the pseudo-field that stands for content which must not be displayed. Its value is
-   * a hash of that content.
-   */
+  /** The pseudo-field that holds a hash of content which must not be displayed. */
   public static final String CONTENT_HASH_FIELD = "data";
 
   private final ParsedStorageKey parsedKey;
@@ -66,18 +63,12 @@ public final class ItemPart {
     return id;
   }
 
-  /**
-   * Returns the item's Vault path, including its namespace, as used with {@code vault read}, or for
-   * KV with {@code vault kv get}.
-   */
+  /** Returns the path for {@code vault read} or {@code vault kv get}, including the namespace. */
   public String path() {
     return path;
   }
 
-  /**
-   * Returns the part's fields under their stored names. Nested objects that the {@code ItemTable}
-   * row refers to are flattened into fields named {@code a.b}.
-   */
+  /** Returns the fields under their stored names, {@linkplain FieldRules#flatten flattened}. */
   public JsonObject fields() {
     return fields;
   }
@@ -100,10 +91,7 @@ public final class ItemPart {
     return isCreatedByServer;
   }
 
-  /**
-   * Returns whether the item had expired by a snapshot's time, so that the server may have deleted
-   * it on its own.
-   */
+  /** The server may delete an expired item on its own. */
   public boolean isExpiredAt(Instant snapshotTime) {
     // Allow one more second, because a snapshot's time is rounded to seconds.
     return type.expiryRule()
@@ -127,10 +115,7 @@ public final class ItemPart {
     return takenAt;
   }
 
-  /**
-   * Returns the storage keys of the data of this KV v2 secret's versions, except the destroyed
-   * ones.
-   */
+  /** Returns the storage keys of the data of this KV v2 secret's undestroyed versions. */
   public List<String> versionKeys(String salt) {
     return Json.texts(fields, "stored_versions").stream()
         .map(version -> versionKey(salt, Long.parseLong(version)))
@@ -158,18 +143,13 @@ public final class ItemPart {
           .map(keyId -> parsedKey.mountStoragePrefix() + "oidc_tokens/public_keys/" + keyId)
           .toList();
     }
-    return type
-        .extraKeyTemplate()
-        .map(name ->
-            parsedKey.mountStoragePrefix() + type.expandTemplate(name, parsedKey.relativeKey()))
-        .stream()
+    return type.extraKeyTemplate().stream()
+        .map(template -> type.expandTemplate(template, parsedKey.relativeKey()))
+        .map(key -> parsedKey.mountStoragePrefix() + key)
         .toList();
   }
 
-  /**
-   * Returns the key IDs of this OIDC key's current and next signing keys, and of all public keys in
-   * its key ring.
-   */
+  /** Returns the IDs of this OIDC key's current and next signing keys, and of its key ring. */
   List<String> oidcKeyIds() {
     Set<String> ids = new LinkedHashSet<>();
     Json.objects(fields, "key_ring").forEach(key -> Json.text(key, "key_id").ifPresent(ids::add));

@@ -37,10 +37,7 @@ public final class ItemTable {
   /** The pseudo mount type for records that are outside all mounts. */
   static final String NO_MOUNT_KIND = "";
 
-  /**
-   * The pseudo mount type for {@code sys/} in Vault. It has its own rows, because Vault has one
-   * more built-in policy than OpenBao.
-   */
+  /** {@code sys/} has its own rows in Vault, which has one more built-in policy than OpenBao. */
   static final String VAULT_SYSTEM_KIND = "system of Vault";
 
   public static final RecordType UNKNOWN = row(RecordFormat.UNKNOWN, ".*", "$0");
@@ -77,13 +74,11 @@ public final class ItemTable {
     rows.putAll(AuthMethodRows.all());
     rows.put(NO_MOUNT_KIND, coreRows());
     rows.put("system", systemRows());
+    RecordType vaultOnlyPolicy =
+        routine("policy/" + UpgradeRules.VAULT_ONLY_POLICY_NAME, BOOKKEEPING_CATEGORY);
     rows.put(
         VAULT_SYSTEM_KIND,
-        Stream.concat(
-                Stream.of(
-                    routine("policy/" + UpgradeRules.VAULT_ONLY_POLICY_NAME, BOOKKEEPING_CATEGORY)),
-                systemRows().stream())
-            .toList());
+        Stream.concat(Stream.of(vaultOnlyPolicy), systemRows().stream()).toList());
     rows.put("identity", identityRows());
     rows.put("cubbyhole", List.of(routine(".*", "cubbyholes")));
     return Map.copyOf(rows);
@@ -210,11 +205,7 @@ public final class ItemTable {
   }
 
   /**
-   * Returns the first row that matches a storage record, or {@code UNKNOWN} if none does.
-   *
-   * @param mount the kind of the record's mount, such as {@code KV v2}, {@code pki} or {@code
-   *     auth/ldap}
-   * @param relativeKey the record's storage key, relative to the mount's storage prefix
+   * Returns the first row of a {@linkplain #kindOf mount kind} that matches, or {@code UNKNOWN}.
    */
   public static RecordType findRow(String mount, String relativeKey) {
     for (RecordType row : ROWS.getOrDefault(mount, List.of())) {
@@ -226,8 +217,7 @@ public final class ItemTable {
   }
 
   /**
-   * Returns the kind of a mount, under which its rows are listed, such as {@code KV v2}, {@code
-   * pki} or {@code auth/ldap}.
+   * Returns the name of a mount's rows, such as {@code KV v2}, {@code pki} or {@code auth/ldap}.
    */
   public static String kindOf(Mount mount) {
     return (mount.isAuthMethod() ? "auth/" : "") + mount.typeAndVersion().replaceFirst("^ns_", "");
@@ -249,18 +239,12 @@ public final class ItemTable {
    * isn't that of a plain JSON item or a configuration, it is returned unchanged.
    */
   public static String apiPathOf(Mount mount, String relativeKey) {
-    String placeholderName = relativeKey.endsWith("/") ? "x" : "";
-    ParsedStorageKey parsedKey =
-        new ParsedStorageKey(
-            findRow(kindOf(mount), relativeKey + placeholderName),
-            "",
-            "",
-            "",
-            relativeKey + placeholderName);
-    String path = parsedKey.itemName();
-    return parsedKey.type().form() == RecordFormat.JSON
-            || parsedKey.type().form() == RecordFormat.SETTINGS
-        ? path.substring(0, path.length() - placeholderName.length())
-        : relativeKey;
+    // A row's regex needs an item's name, so add a placeholder to a prefix, and remove it again.
+    String placeholder = relativeKey.endsWith("/") ? "x" : "";
+    String key = relativeKey + placeholder;
+    RecordType row = findRow(kindOf(mount), key);
+    String path = row.relativePathOf(key);
+    boolean hasApiPath = row.form() == RecordFormat.JSON || row.form() == RecordFormat.SETTINGS;
+    return hasApiPath ? path.substring(0, path.length() - placeholder.length()) : relativeKey;
   }
 }

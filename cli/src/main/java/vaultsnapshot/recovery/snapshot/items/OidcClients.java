@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
@@ -36,11 +37,10 @@ public final class OidcClients {
     for (ItemPart part : parts) {
       if (part.type().form() == RecordType.RecordFormat.OIDC_KEY) {
         String prefix = part.parsedKey().mountStoragePrefix();
-        part.oidcClients =
-            clientsByMountPrefix.containsKey(prefix)
-                ? clientsByMountPrefix.get(prefix)
-                : read(snapshot, prefix);
-        clientsByMountPrefix.put(prefix, part.oidcClients);
+        if (!clientsByMountPrefix.containsKey(prefix)) {
+          clientsByMountPrefix.put(prefix, read(snapshot, prefix));
+        }
+        part.oidcClients = Objects.requireNonNull(clientsByMountPrefix.get(prefix));
       }
     }
   }
@@ -59,10 +59,7 @@ public final class OidcClients {
     return clients;
   }
 
-  /**
-   * Returns whether roles or clients used the OIDC key with this name, and none of their client IDs
-   * exists in the later snapshot.
-   */
+  /** Returns whether the named OIDC key had roles or clients, and none of them exists later. */
   boolean haveAllClientsDisappeared(String key, OidcClients laterClients) {
     Set<String> clientIds = clientIdsByKey.getOrDefault(key, Set.of());
     return !clientIds.isEmpty()

@@ -44,16 +44,9 @@ public record ParsedStorageKey(
     return (type.pathTemplate().startsWith("/") ? namespace : mountPath) + itemName();
   }
 
-  /**
-   * Returns the item's path relative to its mount. For a row whose path template starts with a
-   * slash, it is relative to the namespace.
-   */
+  /** Returns the item's path below its mount, or its namespace if the template starts with "/". */
   public String itemName() {
-    return type.expandTemplate(
-        type.pathTemplate().startsWith("/")
-            ? type.pathTemplate().substring(1)
-            : type.pathTemplate(),
-        relativeKey);
+    return type.relativePathOf(relativeKey);
   }
 
   /** Returns the ID of the item at {@link #path}, followed by a name from the record's content. */
@@ -61,19 +54,13 @@ public record ParsedStorageKey(
     return mountStoragePrefix + itemName() + nameInContent;
   }
 
-  /**
-   * Returns a copy with the row for unrecognized records, so that the item's path is the mount path
-   * followed by the rest of the storage key.
-   */
+  /** Returns a copy with the row for unrecognized records, which are named by storage key. */
   public ParsedStorageKey asUnknown() {
     return new ParsedStorageKey(
         ItemTable.UNKNOWN, namespace, mountPath, mountStoragePrefix, relativeKey);
   }
 
-  /**
-   * Returns the storage prefix that contains this AppRole secret ID, which equals {@link
-   * ItemPart#secretIdPrefix} of its role.
-   */
+  /** For an AppRole secret ID, this equals its role's {@link ItemPart#secretIdPrefix}. */
   public String secretIdPrefix() {
     return mountStoragePrefix + relativeKey.substring(0, relativeKey.lastIndexOf('/') + 1);
   }
@@ -90,10 +77,7 @@ public record ParsedStorageKey(
     return type.holdsKeyMaterial() && relativeKey.startsWith("policy/");
   }
 
-  /**
-   * Returns whether the record is a transit key's {@code archive/NAME} entry, which holds all of
-   * the key's versions.
-   */
+  /** A transit key's {@code archive/NAME} entry holds all of the key's versions. */
   public boolean isTransitArchive() {
     return type.form() == RecordType.RecordFormat.COMPANION && relativeKey.startsWith("archive/");
   }

@@ -13,17 +13,13 @@ public final class Quotas {
 
   private Quotas() {}
 
-  /**
-   * Returns the path that a stored quota applies to, as the API returns it in the field {@code
-   * path}.
-   */
+  /** Returns a stored quota's {@code path}, as the API returns it. */
   public static String limitedPathOf(JsonObject quota) {
     return mountPathOf(quota) + pathSuffixOf(quota);
   }
 
   /**
-   * Returns the namespace path followed by the mount path that a stored quota applies to. Either
-   * part can be empty. For a global quota, the result is an empty string.
+   * Returns a quota's namespace path and mount path. Either is empty if it isn't limited to one.
    */
   public static String mountPathOf(JsonObject quota) {
     return Json.text(quota, "namespace_path").filter(path -> !path.equals("root")).orElse("")

@@ -34,8 +34,6 @@ public final class RecordReader {
   /**
    * Parses a decrypted record. If it doesn't have the format that its {@code ItemTable} row
    * expects, the result is one part of the unknown type, whose only field is a hash of the content.
-   *
-   * @param takenAt the time of the snapshot that contains the record
    */
   public static List<ItemPart> read(ParsedStorageKey parsedKey, byte[] content, Instant takenAt) {
     List<ItemPart> parts;
@@ -93,10 +91,6 @@ public final class RecordReader {
     return partWithNameAppended("", fields);
   }
 
-  /**
-   * Returns a part whose path is the path derived from the storage key, followed by a name that was
-   * read from the record's content.
-   */
   private ItemPart partWithNameAppended(String name, JsonObject fields) {
     String id = parsedKey.itemId(name);
     return new ItemPart(parsedKey, parsedKey.type(), id, parsedKey.path() + name, fields);
@@ -109,18 +103,11 @@ public final class RecordReader {
   }
 
   private ItemPart unknownPart() {
-    return new ItemPart(
-        parsedKey,
-        parsedKey.type(),
-        "record " + parsedKey.storageKey(),
-        parsedKey.path(),
-        contentHashFields());
+    String id = "record " + parsedKey.storageKey();
+    return new ItemPart(parsedKey, parsedKey.type(), id, parsedKey.path(), contentHashFields());
   }
 
-  /**
-   * Returns the part for a KV v2 engine's configuration. Its ID is its storage key and not its
-   * path, because a secret named "config" has the same path.
-   */
+  /** The ID is the storage key, because a secret named "config" has the same path. */
   private ItemPart kvSettingsPart() {
     JsonObject settings = KvMetadata.engineSettings(ProtobufMessage.parse(content));
     return new ItemPart(
@@ -167,10 +154,7 @@ public final class RecordReader {
     return parts;
   }
 
-  /**
-   * Returns the mounts or audit devices in this record. Vault stores a whole table in one record,
-   * while OpenBao can store each entry in a record of its own.
-   */
+  /** Vault stores a whole table in one record, while OpenBao can store each entry separately. */
   private List<JsonObject> tableEntries() throws IOException {
     JsonObject table = json();
     return table.has("entries") ? Json.objects(table, "entries") : List.of(table);
@@ -186,17 +170,14 @@ public final class RecordReader {
 
   private JsonObject mfaMethodFields() {
     ProtobufMessage method = ProtobufMessage.parse(content);
-    return Json.of(
-        "name",
-        method.text(MfaConfigField.NAME),
-        ItemPart.CONTENT_HASH_FIELD,
-        Sha256.hex(method.withoutFields(MfaConfigField.NAME).toBytes()));
+    String name = method.text(MfaConfigField.NAME);
+    String hash = Sha256.hex(method.withoutFields(MfaConfigField.NAME).toBytes());
+    return Json.of("name", name, ItemPart.CONTENT_HASH_FIELD, hash);
   }
 
   private ItemPart mfaEnforcementPart() {
     ProtobufMessage enforcement = ProtobufMessage.parse(content);
-    // Hash the remaining fields, except the ID, so that a change to them is detected but not
-    // displayed.
+    // Hash the remaining fields, except the ID, so that a change is detected but not displayed.
     ProtobufMessage otherFields =
         enforcement.withoutFields(
             MfaEnforcementField.NAME,
@@ -206,23 +187,16 @@ public final class RecordReader {
             MfaEnforcementField.IDENTITY_GROUP_IDS,
             MfaEnforcementField.IDENTITY_ENTITY_IDS,
             MfaEnforcementField.ID);
-    return partWithNameReplacingId(
-        enforcement.text(MfaEnforcementField.NAME),
+    JsonObject fields =
         Json.of(
-            "name",
-            enforcement.text(MfaEnforcementField.NAME),
-            "mfa_method_ids",
-            enforcement.texts(MfaEnforcementField.MFA_METHOD_IDS),
-            "auth_method_accessors",
-            enforcement.texts(MfaEnforcementField.AUTH_METHOD_ACCESSORS),
-            "auth_method_types",
-            enforcement.texts(MfaEnforcementField.AUTH_METHOD_TYPES),
-            "identity_group_ids",
-            enforcement.texts(MfaEnforcementField.IDENTITY_GROUP_IDS),
-            "identity_entity_ids",
-            enforcement.texts(MfaEnforcementField.IDENTITY_ENTITY_IDS),
-            ItemPart.CONTENT_HASH_FIELD,
-            Sha256.hex(otherFields.toBytes())));
+            "name", enforcement.text(MfaEnforcementField.NAME),
+            "mfa_method_ids", enforcement.texts(MfaEnforcementField.MFA_METHOD_IDS),
+            "auth_method_accessors", enforcement.texts(MfaEnforcementField.AUTH_METHOD_ACCESSORS),
+            "auth_method_types", enforcement.texts(MfaEnforcementField.AUTH_METHOD_TYPES),
+            "identity_group_ids", enforcement.texts(MfaEnforcementField.IDENTITY_GROUP_IDS),
+            "identity_entity_ids", enforcement.texts(MfaEnforcementField.IDENTITY_ENTITY_IDS));
+    fields.addProperty(ItemPart.CONTENT_HASH_FIELD, Sha256.hex(otherFields.toBytes()));
+    return partWithNameReplacingId(enforcement.text(MfaEnforcementField.NAME), fields);
   }
 
   private JsonObject contentHashFields() {

@@ -44,29 +44,17 @@ public final class RecordType {
     NAMED_JSON,
     /** A configuration that is stored as JSON. If the record is missing, the defaults apply. */
     SETTINGS,
-    /**
-     * An item of which nothing may be displayed, not even the names of its fields, such as a KV v1
-     * secret.
-     */
+    /** An item such as a KV v1 secret, of which not even the field names may be displayed. */
     OPAQUE,
     /** A login MFA method, stored as protobuf. Only its name may be displayed. */
     MFA_METHOD,
-    /**
-     * A login MFA enforcement, stored as protobuf under its ID. The item's path has the name
-     * instead of the ID.
-     */
+    /** A login MFA enforcement, stored as protobuf under its ID. Its path has its name. */
     MFA_ENFORCEMENT,
-    /**
-     * A named OIDC key, stored as JSON. Its public keys are separate records, which {@link
-     * ItemPart#extraStorageKeys} lists.
-     */
+    /** A named OIDC key, stored as JSON. Its public keys are separate records. */
     OIDC_KEY,
     /** Autopilot's configuration, which stores a zero for each default. See {@link Autopilot}. */
     AUTOPILOT,
-    /**
-     * A secondary record of an item, such as a transit key's archive. It changes together with the
-     * main record.
-     */
+    /** A record that changes together with its item's main record, such as a transit archive. */
     COMPANION,
     KV_METADATA,
     KV_SETTINGS,
@@ -78,20 +66,11 @@ public final class RecordType {
     ROLE_ID,
     /** An AppRole secret ID. See {@link ItemPart#secretIdPrefix}. */
     SECRET_ID,
-    /**
-     * A secret ID's accessor. Its {@code secret_id_hmac} is the last segment of the secret ID's
-     * storage key.
-     */
+    /** A secret ID's accessor. Its {@code secret_id_hmac} ends the secret ID's storage key. */
     SECRET_ID_ACCESSOR,
-    /**
-     * An identity storage bucket, which packs many entities, groups or local aliases into one
-     * record.
-     */
+    /** An {@link IdentityBucket}, which packs many entities, groups or local aliases. */
     IDENTITIES,
-    /**
-     * A mount table, or one entry of it. Each mount in it yields two items: the mount itself, and
-     * its {@link #TUNING}.
-     */
+    /** A mount table, or one entry of it. Each mount is an item, and so is its {@link #TUNING}. */
     MOUNTS,
     TUNING,
     AUDIT_DEVICES,
@@ -104,27 +83,17 @@ public final class RecordType {
     CORE,
     /** A record in a namespace that the cluster's keyring can't decrypt. */
     LOCKED,
-    /**
-     * A routine record, such as a token, lease or counter, that changes during normal operation.
-     */
+    /** A record that changes during normal operation, such as a token, lease or counter. */
     NOISE,
-    /**
-     * A record that matches no row of the table. Its item's path is the mount path followed by the
-     * rest of the storage key.
-     */
+    /** A record that matches no row. Its item is named after its storage key. */
     UNKNOWN;
 
-    /**
-     * Returns whether an item of this form exists even without a record, and then has its defaults.
-     */
+    /** Returns whether the item exists even without a record, and then has its defaults. */
     public boolean hasDefaults() {
       return this == SETTINGS || this == KV_SETTINGS || this == AUTOPILOT;
     }
 
-    /**
-     * Returns whether the storage key contains the item's ID, so that a recreated item gets another
-     * record.
-     */
+    /** Returns whether the storage key contains the item's ID, which changes if it is recreated. */
     public boolean isStoredById() {
       return this == NAMED_JSON
           || this == MFA_METHOD
@@ -133,8 +102,7 @@ public final class RecordType {
     }
 
     /**
-     * Returns whether a record of this form is the main record of a recoverable item, and is plain
-     * JSON whose fields are used without conversion.
+     * Returns whether this is a recoverable item's main record, in JSON that needs no conversion.
      */
     public boolean isJson() {
       return this == JSON
@@ -144,11 +112,7 @@ public final class RecordType {
           || this == APP_ROLE;
     }
 
-    /**
-     * Returns whether a record of this form counts as one user-created item of its mount, such as a
-     * secret or a role. Configurations with defaults, secondary records and routine records don't
-     * count.
-     */
+    /** Returns whether the record counts as one user-created item, such as a secret or a role. */
     public boolean isUserItem() {
       return switch (this) {
         case JSON,
@@ -188,20 +152,14 @@ public final class RecordType {
     return row(RecordFormat.NOISE, keyRegex, category);
   }
 
-  /**
-   * Returns a row for a password that the server rotates, and stores in a separate record from its
-   * role.
-   */
+  /** Returns a row for a password that the server rotates, and stores apart from its role. */
   static RecordType rotatedPassword(String keyRegex) {
     RecordType row = routine(keyRegex, "rotated passwords");
     row.isRotatedPassword = true;
     return row;
   }
 
-  /**
-   * Returns a row for an auth method's user, role or configuration that has the common {@code
-   * token_*} settings, which may be displayed.
-   */
+  /** Returns a row that may display the auth methods' common {@code token_*} settings. */
   static RecordType jsonWithTokenSettings(String keyRegex, String pathTemplate) {
     return jsonWithTokenSettings(RecordFormat.JSON, keyRegex, pathTemplate);
   }
@@ -233,13 +191,7 @@ public final class RecordType {
     return this;
   }
 
-  /**
-   * Declares an account in an external system, whose fields are only valid together.
-   *
-   * @param passwordFields the fields that hold the account's password or private key
-   * @param boundFields the fields that this secret is tied to, such as a username, URL or
-   *     certificate
-   */
+  /** Declares a credential, and the fields it is tied to. See {@link FieldRules.AccountFields}. */
   RecordType withAccount(String passwordFields, String boundFields) {
     fieldRules.addAccount(passwordFields, boundFields);
     return this;
@@ -265,26 +217,17 @@ public final class RecordType {
     return this;
   }
 
-  /**
-   * Marks credentials that the server rotates on its own. A rotation isn't reported as a change.
-   */
+  /** Marks credentials that the server rotates on its own, which isn't reported as a change. */
   RecordType withRotatedCredentials(String fieldNames) {
     return withCredentials(fieldNames).ignoring(fieldNames);
   }
 
-  /**
-   * Marks fields that the server periodically downloads from the URL in {@code addressField}. They
-   * count as unchanged as long as the URL is the same.
-   */
+  /** See {@link FieldRules#markDownloaded}. */
   RecordType withDownloadedFields(String fieldNames, String addressField) {
     fieldRules.markDownloaded(fieldNames, addressField);
     return this;
   }
 
-  /**
-   * Sets the rule that reads the item's expiry time, after which the server may delete the item on
-   * its own.
-   */
   RecordType withExpiry(ExpiryRule rule) {
     expiryRule = rule;
     return this;
@@ -317,19 +260,13 @@ public final class RecordType {
     return this;
   }
 
-  /**
-   * Marks the item as recovered only if the user gives its exact path, and not a prefix that
-   * contains it.
-   */
+  /** Recovers the item only if the user gives its exact path, and not a prefix of it. */
   RecordType recoveredOnlyByExactPath() {
     recoveredOnlyByExactPath = true;
     return this;
   }
 
-  /**
-   * Marks the item as one that the server can't return through its API without calling an external
-   * system.
-   */
+  /** Marks an item that the server's API can't return without calling an external system. */
   RecordType withExternalCallOnRead() {
     callsExternalSystemOnRead = true;
     return this;
@@ -351,18 +288,13 @@ public final class RecordType {
     return holdsKeyMaterial;
   }
 
-  /**
-   * Returns whether a recreated item of this type can always be distinguished from the original.
-   */
+  /** Returns whether a recreated item can always be distinguished from the original. */
   public boolean canDetectRecreation() {
     return form.isStoredById()
         || (!recreationRule.equals(RecreationRule.UNDETECTABLE) && form != RecordFormat.OIDC_KEY);
   }
 
-  /**
-   * Returns whether a mount can have many items of this type, with names that users choose. This is
-   * true for roles, and false for a mount's single configuration.
-   */
+  /** This is true for roles, and false for a mount's single configuration. */
   public boolean hasUserNamedItems() {
     return keyPattern.pattern().contains(".+");
   }
@@ -391,13 +323,17 @@ public final class RecordType {
     return extraKeyTemplate;
   }
 
+  String relativePathOf(String relativeKey) {
+    String template = pathTemplate.startsWith("/") ? pathTemplate.substring(1) : pathTemplate;
+    return expandTemplate(template, relativeKey);
+  }
+
   boolean matches(String relativeKey) {
     return keyPattern.matcher(relativeKey).matches();
   }
 
   /**
-   * Replaces {@code $1} and similar references in a template with the groups that this row's regex
-   * captures from a storage key, which is relative to its mount.
+   * Replaces {@code $1} and the like with the groups that the row's regex captures from the key.
    */
   String expandTemplate(String template, String relativeKey) {
     Matcher match = keyPattern.matcher(relativeKey);

@@ -16,17 +16,12 @@ import vaultsnapshot.core.text.Json;
  */
 @FunctionalInterface
 interface RecreationRule {
-  /**
-   * The rule that never detects a recreation. It is for items that store neither an ID nor a
-   * creation time, such as userpass users.
-   */
+  /** For items that store neither an ID nor a creation time, such as userpass users. */
   RecreationRule UNDETECTABLE = (_, _) -> false;
 
   boolean wasRecreated(ItemPart earlier, ItemPart later);
 
-  /**
-   * Returns a rule that detects a recreation by a change in a field that is otherwise immutable.
-   */
+  /** Detects a recreation by a change in a field that is otherwise immutable. */
   static RecreationRule ifFieldChanges(String field) {
     return (earlier, later) ->
         FieldRules.isSet(earlier.fields().get(field))
@@ -47,10 +42,7 @@ interface RecreationRule {
     return compareSharedVersions(earlier, later).contains(false);
   }
 
-  /**
-   * Returns whether the later state is the same transit key as the earlier state, but without its
-   * newest versions, as after restoring an older snapshot.
-   */
+  /** See {@link ItemComparison#isTransitKeyRolledBack}. */
   static boolean isTransitKeyRolledBack(ItemPart earlier, ItemPart later) {
     return isTransitKeyRecreated(earlier, later)
         && compareSharedVersions(earlier, later).equals(Set.of(true));
@@ -97,11 +89,7 @@ interface RecreationRule {
         .isBefore(Instant.parse(nextRotationTime.get()).plusNanos(verificationTtlNanos));
   }
 
-  /**
-   * Returns whether the later state of an OIDC key has none of the earlier state's signing keys.
-   * This is false if the earlier state has none, because OpenBao fills the key ring of the OIDC key
-   * {@code default} only on first use.
-   */
+  /** An empty key ring doesn't count: OpenBao fills that of {@code default} only on first use. */
   private static boolean sharesNoSigningKey(ItemPart earlier, ItemPart later) {
     List<String> earlierKeyIds = earlier.oidcKeyIds();
     return !earlierKeyIds.isEmpty() && Collections.disjoint(earlierKeyIds, later.oidcKeyIds());

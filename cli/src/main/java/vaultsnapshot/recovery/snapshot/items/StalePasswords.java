@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import vaultsnapshot.core.text.Json;
+import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.mounts.NamespacedMount;
@@ -51,22 +52,18 @@ public final class StalePasswords {
   public static Map<String, byte[]> markedRecordsOf(SnapshotMounts mounts, NamespacedMount mount)
       throws IOException {
     String prefix = mounts.storagePrefixOf(mount);
-    Map<String, byte[]> markedRecords = new HashMap<>();
+    OpenSnapshot snapshot = mounts.snapshot();
+    Map<String, byte[]> records = new HashMap<>();
     if (hasStaticRoles(mount.entry())) {
-      mounts
-          .snapshot()
-          .scan(
-              List.of(prefix + STATIC_ROLE_PREFIX),
-              (key, role) -> markedRecords.put(key, withRotationMark(role.read())));
+      snapshot.scan(
+          List.of(prefix + STATIC_ROLE_PREFIX),
+          (key, role) -> records.put(key, withRotationMark(role.read())));
     }
     if (hasLibraries(mount.entry())) {
-      mounts
-          .snapshot()
-          .scan(
-              List.of(prefix + CHECK_OUT_PREFIX),
-              (key, _) -> markedRecords.put(key, blockingCheckOut()));
+      snapshot.scan(
+          List.of(prefix + CHECK_OUT_PREFIX), (key, _) -> records.put(key, blockingCheckOut()));
     }
-    return markedRecords;
+    return records;
   }
 
   public static byte[] withRotationMark(byte[] storedRole) {
@@ -87,10 +84,7 @@ public final class StalePasswords {
     return Json.of("is_available", false).toString().getBytes(UTF_8);
   }
 
-  /**
-   * Returns the names of the library accounts that a recovery has blocked with a {@link
-   * #blockingCheckOut}, and whose passwords therefore haven't been rotated yet.
-   */
+  /** Returns the library accounts that still have a {@link #blockingCheckOut}. */
   public static Set<String> blockedAccounts(SnapshotMounts mounts, NamespacedMount mount)
       throws IOException {
     String prefix = mounts.storagePrefixOf(mount) + CHECK_OUT_PREFIX;

@@ -13,12 +13,8 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 import vaultsnapshot.recovery.snapshot.names.FullPath;
 
-/**
- * Resolves the storage keys of a snapshot to their namespace, their mount and their row of the
- * {@link ItemTable}.
- */
+/** Resolves a snapshot's storage keys to their namespace, mount and {@link ItemTable} row. */
 public final class StorageKeyParser {
-  /** Namespace paths by storage prefix. */
   private final Map<String, String> namespacePathsByPrefix = new HashMap<>(Map.of("", ""));
 
   private final String systemMountKind;
@@ -27,11 +23,7 @@ public final class StorageKeyParser {
   private final Map<String, OwningMount> mountsByAccessor = new HashMap<>();
 
   /**
-   * The mount that a storage record belongs to.
-   *
-   * @param isBuiltIn whether the server creates the mount itself, as it does {@code sys/}
-   * @param isSelfContained whether the mount needs neither an external system nor an external
-   *     plugin
+   * A record's mount. The flags are {@link Mount#isDefaultMount} and {@link Mount#isSelfContained}.
    */
   private record OwningMount(
       String path, String kind, boolean isBuiltIn, boolean isSelfContained) {}
@@ -44,7 +36,6 @@ public final class StorageKeyParser {
       Namespace namespace = snapshot.namespace(path);
       readablePrefixes.add(namespace.storagePrefix());
       for (Mount mount : namespace.mounts()) {
-
         OwningMount owner =
             new OwningMount(
                 FullPath.of(path, mount.path()).text(),
@@ -133,10 +124,7 @@ public final class StorageKeyParser {
         };
   }
 
-  /**
-   * Formats an alias, given as {@code ACCESSOR/NAME}, so that it is safe to display. Returns only
-   * the mount accessor if the snapshot doesn't have the alias's auth method.
-   */
+  /** Like {@link #describeAlias}, but falls back to the mount accessor. */
   public String describeAliasOrAccessor(String alias) {
     return describeAlias(alias).orElse(alias.substring(0, alias.indexOf('/')));
   }

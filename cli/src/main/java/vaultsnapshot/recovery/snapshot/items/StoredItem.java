@@ -39,16 +39,10 @@ public final class StoredItem {
   /** The comparable fields of the item's secondary records, by storage key. */
   private final Map<String, JsonObject> companionFieldsByKey = new HashMap<>();
 
-  /**
-   * The storage keys of the additional records that the item needs to work, such as an OIDC key's
-   * public keys. See {@link ItemPart#extraStorageKeys}.
-   */
+  /** The storage keys of the records that were found at {@link ItemPart#extraStorageKeys}. */
   private final Set<String> extraStorageKeys = new TreeSet<>();
 
-  /**
-   * The secret IDs of an AppRole, each with the storage keys of its own record and of its
-   * accessor's record.
-   */
+  /** An AppRole's secret IDs, each with the storage keys of its record and of its accessor's. */
   private final Map<ItemPart, List<String>> storageKeysBySecretId = new LinkedHashMap<>();
 
   private StoredItem(ItemPart firstPart) {
@@ -99,10 +93,7 @@ public final class StoredItem {
     return item;
   }
 
-  /**
-   * Returns a copy whose main record is rebuilt from these fields, which are in the flattened form
-   * that {@link #fields} returns.
-   */
+  /** Returns a copy whose main record is rebuilt from these flattened {@link #fields}. */
   public StoredItem withFields(JsonObject fields) {
     byte[] content = fieldRules().unflatten(fields).toString().getBytes(UTF_8);
     StoredItem copy = of(parsedKey(), content, firstPart.takenAt());
@@ -130,10 +121,7 @@ public final class StoredItem {
     return copy;
   }
 
-  /**
-   * Returns whether a record needs to be decrypted to find the wanted items. If the storage key
-   * reveals the item's path, the filter is applied to that path first.
-   */
+  /** Avoids decrypting a record if its storage key already shows that it isn't wanted. */
   private static boolean mayBeWanted(
       ParsedStorageKey parsedKey, BiPredicate<String, ParsedStorageKey> filter) {
     return switch (parsedKey.type().form()) {
@@ -220,10 +208,7 @@ public final class StoredItem {
     return mainPart.orElse(firstPart).path();
   }
 
-  /**
-   * Returns the parsed storage key of the item's main record, or of a secondary record if the main
-   * record is missing.
-   */
+  /** Returns the main record's storage key, or a secondary record's if the main one is missing. */
   public ParsedStorageKey parsedKey() {
     return mainPart.orElse(firstPart).parsedKey();
   }
@@ -233,7 +218,6 @@ public final class StoredItem {
     return mainPart;
   }
 
-  /** Returns how the fields of this type of item are compared and stored. */
   public FieldRules fieldRules() {
     return parsedKey().type().fieldRules();
   }
@@ -253,10 +237,6 @@ public final class StoredItem {
     return Collections.unmodifiableMap(records);
   }
 
-  /**
-   * Returns the storage keys of the item's additional records that the server changes on its own,
-   * such as an OIDC key's public keys.
-   */
   public Set<String> extraStorageKeys() {
     return Collections.unmodifiableSet(extraStorageKeys);
   }

@@ -12,24 +12,19 @@ import vaultsnapshot.core.text.Json;
  * at startup or when it writes an item. Such changes aren't incidents, and reverting them would
  * only last until the next start.
  *
- * <table>
- *   <caption>The known changes</caption>
- *   <tr><th>version<th>change<th>rule
- *   <tr><td>OpenBao 2.7<td>rewrites the policy {@code response-wrapping}<td>{@link #SERVER_MANAGED_POLICIES}
- *   <tr><td>OpenBao 2.7<td>adds an empty {@code external_key_ref} to each version of a transit key
- *       <td>{@link #withoutUnsetFields}
- *   <tr><td>Vault 2.0<td>allows the header {@code Location} in {@code identity/}
- *       <td>{@link #withLocationHeaderAllowed}
- * </table>
+ * <ul>
+ *   <li>OpenBao 2.7 rewrites the policy {@code response-wrapping}: {@link #SERVER_MANAGED_POLICIES}
+ *   <li>OpenBao 2.7 adds an empty {@code external_key_ref} to each version of a transit key: {@link
+ *       #withoutUnsetFields}
+ *   <li>Vault 2.0 allows the header {@code Location} in {@code identity/}: {@link
+ *       #withLocationHeaderAllowed}
+ * </ul>
  */
 public final class UpgradeRules {
   /** The policies that the server writes itself, and refuses to change. */
   static final Set<String> SERVER_MANAGED_POLICIES = Set.of("root", "response-wrapping");
 
-  /**
-   * The name of a policy that is built into Vault. In OpenBao, it is an ordinary name that users
-   * can choose.
-   */
+  /** This policy is built into Vault. In OpenBao, users can choose the name. */
   static final String VAULT_ONLY_POLICY_NAME = "control-group";
 
   private static final String RESPONSE_HEADERS_FIELD = "allowed_response_headers";
@@ -42,10 +37,7 @@ public final class UpgradeRules {
         || (!isOpenBao && name.equals(VAULT_ONLY_POLICY_NAME));
   }
 
-  /**
-   * Recursively removes the unset fields of a value. Use it only for values with server-defined
-   * fields, not for user-defined maps.
-   */
+  /** Recursively removes unset fields. Use it only for server-defined fields, not for maps. */
   public static JsonElement withoutUnsetFields(JsonElement value) {
     if (value instanceof JsonArray list) {
       JsonArray members = new JsonArray();

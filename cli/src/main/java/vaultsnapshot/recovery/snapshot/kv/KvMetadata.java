@@ -29,10 +29,7 @@ public final class KvMetadata {
   private final long currentVersion;
   private final long storedOldestVersion;
 
-  /**
-   * The secret's creation time as a protobuf timestamp. It is decoded on demand, because only
-   * comparisons need it.
-   */
+  /** This protobuf timestamp is decoded on demand, because only comparisons need it. */
   private final byte[] encodedCreatedTime;
 
   private final List<Version> versions = new ArrayList<>(1);
@@ -90,16 +87,13 @@ public final class KvMetadata {
     }
 
     JsonObject toJson() {
+      Optional<Boolean> metadataCas = metadataCasRequired ? Optional.of(true) : Optional.empty();
       JsonObject json =
           Json.of(
-              "max_versions",
-              maxVersions,
-              "cas_required",
-              casRequired,
-              "delete_version_after",
-              formatDuration(deleteAfterSeconds),
-              "metadata_cas_required",
-              metadataCasRequired ? Optional.of(true) : Optional.empty());
+              "max_versions", maxVersions,
+              "cas_required", casRequired,
+              "delete_version_after", formatDuration(deleteAfterSeconds),
+              "metadata_cas_required", metadataCas);
       // Add a placeholder for each unknown field. No server returns fields with these names, so a
       // recovery through the API reports the unknown settings as lost.
       unknownFieldNumbers.forEach(field -> json.addProperty("unknown_field_" + field, true));
@@ -107,10 +101,7 @@ public final class KvMetadata {
     }
   }
 
-  /**
-   * Parses a secret's decrypted metadata entry. Unlike {@link #read}, it throws an unchecked
-   * exception if the entry is malformed.
-   */
+  /** Unlike {@link #read}, this throws an unchecked exception if the entry is malformed. */
   public KvMetadata(byte[] content) {
     this(ProtobufMessage.parse(content));
   }
@@ -123,6 +114,7 @@ public final class KvMetadata {
     settings = Settings.ofSecret(message);
     for (ProtobufMessage entry : message.messages(KeyMetadataField.VERSIONS)) {
       ProtobufMessage version = entry.message(MapEntryField.VALUE);
+      ProtobufMessage createdBy = version.message(VersionMetadataField.CREATED_BY);
       versions.add(
           new Version(
               entry.number(MapEntryField.KEY),
@@ -130,22 +122,14 @@ public final class KvMetadata {
               toInstant(version.message(VersionMetadataField.DELETION_TIME)),
               version.number(VersionMetadataField.DESTROYED) != 0,
               // Many versions share a few authors.
-              version
-                  .message(VersionMetadataField.CREATED_BY)
-                  .text(AttributionField.ACTOR)
-                  .intern()));
+              createdBy.text(AttributionField.ACTOR).intern()));
     }
-    message
-        .messages(KeyMetadataField.CUSTOM_METADATA)
-        .forEach(pair ->
-            customMetadata.put(pair.text(MapEntryField.KEY), pair.text(MapEntryField.VALUE)));
+    for (ProtobufMessage pair : message.messages(KeyMetadataField.CUSTOM_METADATA)) {
+      customMetadata.put(pair.text(MapEntryField.KEY), pair.text(MapEntryField.VALUE));
+    }
   }
 
-  /**
-   * Parses a secret's decrypted metadata entry.
-   *
-   * @param key the entry's storage key, for the error message
-   */
+  /** Parses a secret's decrypted metadata entry. The key is only for the error message. */
   public static KvMetadata read(String key, byte[] content) throws ExplainedException {
     return ProtobufMessage.read(key, content, KvMetadata::new);
   }
@@ -181,20 +165,11 @@ public final class KvMetadata {
     return currentVersion;
   }
 
-  /**
-   * Returns whether the newest version was soft-deleted or destroyed when the snapshot was taken,
-   * or the secret had no version.
-   *
-   * @param takenAt the snapshot's time, which is rounded to seconds
-   */
+  /** Returns whether the newest version was deleted, destroyed or absent at the snapshot's time. */
   public boolean isDeleted(Instant takenAt) {
     return isDeleted(currentVersion, takenAt);
   }
 
-  /**
-   * Returns whether the version with this number was soft-deleted or destroyed when the snapshot
-   * was taken, or didn't exist.
-   */
   boolean isDeleted(long number, Instant takenAt) {
     Optional<Version> version = version(number);
     if (version.isEmpty() || version.get().isDestroyed()) {
@@ -241,10 +216,7 @@ public final class KvMetadata {
     return version(currentVersion).map(Version::deletionTime).filter(Instant.EPOCH::isBefore);
   }
 
-  /**
-   * Returns the version that was written at exactly this time, unless it is destroyed or has a
-   * deletion time.
-   */
+  /** Ignores a version that is destroyed or has a deletion time, even a future one. */
   public Optional<Long> undeletedVersionWrittenAt(Instant writtenAt) {
     return versions.stream()
         .filter(version -> version.createdAt().equals(writtenAt))
@@ -309,18 +281,12 @@ public final class KvMetadata {
     return times.stream().sorted().toList();
   }
 
-  /**
-   * Returns the oldest version that {@code max_versions} hasn't removed, or 0 if there is no
-   * version.
-   */
+  /** Returns the oldest version that {@code max_versions} hasn't removed, or 0 if there is none. */
   public long oldestVersion() {
     return versions.stream().mapToLong(Version::number).min().orElse(0);
   }
 
-  /**
-   * Returns the stored field {@code oldest_version}, which doesn't always name an existing version.
-   * {@link #oldestVersion} returns the oldest version that exists.
-   */
+  /** Unlike {@link #oldestVersion}, the stored field doesn't always name an existing version. */
   public long storedOldestVersion() {
     return storedOldestVersion;
   }
@@ -332,16 +298,12 @@ public final class KvMetadata {
   }
 
   /**
-   * Returns when the newest version was deleted, if that was before the snapshot was taken, or else
-   * when it was written.
+   * Returns when the newest version was deleted, if it was by then, or else when it was written.
    */
   public Optional<Instant> changedAt(Instant takenAt) {
     return versions.stream()
         .max(Comparator.comparingLong(Version::number))
-        .map(newestVersion ->
-            newestVersion.isDeletedBy(takenAt)
-                ? newestVersion.deletionTime()
-                : newestVersion.createdAt())
+        .map(newest -> newest.isDeletedBy(takenAt) ? newest.deletionTime() : newest.createdAt())
         .filter(Instant.EPOCH::isBefore);
   }
 
@@ -403,17 +365,13 @@ public final class KvMetadata {
   }
 
   /**
-   * Returns OpenBao's {@code metadata_cas_required} setting from a secret's metadata or an engine's
-   * configuration. Vault doesn't have this setting.
+   * Reads a setting that only OpenBao has, from a secret's metadata or an engine's configuration.
    */
   public static boolean requiresMetadataCas(ProtobufMessage message) {
     return message.number(OpenBaoKvField.METADATA_CAS_REQUIRED) > 0;
   }
 
-  /**
-   * Formats a number of seconds as the server does, such as {@code 1h0m0s}. The value -1, which
-   * means never, becomes {@code -1s}.
-   */
+  /** Formats as the server does, such as {@code 1h0m0s}, or {@code -1s}, which means never. */
   private static String formatDuration(long seconds) {
     String minutes = seconds < 60 ? "" : seconds / 60 % 60 + "m";
     String hours = seconds < 3_600 ? "" : seconds / 3_600 + "h";
@@ -426,9 +384,7 @@ public final class KvMetadata {
     return json;
   }
 
-  /**
-   * Formats a protobuf timestamp as Vault's API does, or returns an empty string if it isn't set.
-   */
+  /** Formats a timestamp as Vault's API does, or returns an empty string if it isn't set. */
   public static String formatTime(ProtobufMessage timestamp) {
     return formatTime(toInstant(timestamp));
   }
