@@ -68,7 +68,7 @@ public final class ArchiveWriter {
     writeMember(gzip, takenAt, "SHA256SUMS", sums.length, member -> member.write(sums));
     writeMember(
         gzip, takenAt, "SHA256SUMS.sealed", sealedSums.length, member -> member.write(sealedSums));
-    gzip.write(new byte[2 * BLOCK_BYTES]);
+    gzip.write(new byte[2 * BLOCK_BYTES]); // Two empty blocks end a tar archive.
     gzip.finish();
   }
 
@@ -83,16 +83,16 @@ public final class ArchiveWriter {
     OutputStream buffered = new BufferedOutputStream(new DigestOutputStream(out, sha256), 1 << 16);
     content.writeTo(buffered);
     buffered.flush();
-    out.write(new byte[(int) (-sizeBytes & (BLOCK_BYTES - 1))]);
+    out.write(new byte[(int) (-sizeBytes & (BLOCK_BYTES - 1))]); // Pad to a whole block.
     return HexFormat.of().formatHex(sha256.digest());
   }
 
   private static byte[] header(String name, long sizeBytes, Instant time) {
     ByteBuffer header = ByteBuffer.allocate(BLOCK_BYTES);
     put(header, 0, name);
-    put(header, 100, "0000600\0");
-    put(header, 108, "0000000\0");
-    put(header, 116, "0000000\0");
+    put(header, 100, "0000600\0"); // mode
+    put(header, 108, "0000000\0"); // uid
+    put(header, 116, "0000000\0"); // gid
     if (sizeBytes <= MAX_OCTAL_SIZE) {
       put(header, 124, "%011o\0".formatted(sizeBytes));
     } else {
@@ -100,9 +100,9 @@ public final class ArchiveWriter {
       header.put(124, (byte) 0x80).putLong(128, sizeBytes);
     }
     put(header, 136, "%011o\0".formatted(time.getEpochSecond()));
-    put(header, 148, "        ");
-    put(header, 156, "0");
-    put(header, 257, "ustar\00000");
+    put(header, 148, "        "); // The checksum counts as spaces while it is computed.
+    put(header, 156, "0"); // regular file
+    put(header, 257, "ustar\00000"); // magic, NUL, version 00
     int checksum = 0;
     for (byte value : header.array()) {
       checksum += value & 0xff;

@@ -32,7 +32,7 @@ public final class AuditDevices {
    * salts, so that hashes in their logs stay comparable.
    */
   static void takeFrom(
-      OpenSnapshot target, OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
+      OpenSnapshot snapshot, OpenSnapshot target, ChangedEntries changes, RewriteReport report)
       throws IOException {
     for (String table : TABLE_KEYS) {
       byte[] storedTable = snapshot.coreEntries().getOrDefault(table, new byte[0]);

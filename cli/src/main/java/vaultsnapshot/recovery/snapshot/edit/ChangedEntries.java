@@ -84,9 +84,7 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
     return Optional.ofNullable(addedValueBytes.get(key));
   }
 
-  /**
-   * Replaces everything under a prefix. The entries are streamed, as they may not fit in memory.
-   */
+  /** Replaces everything under a prefix with entries that may not fit in memory. */
   void putStreamed(String prefix, RewrittenArchive.EntryWriter entries) {
     remove(prefix);
     addedWriters.put(prefix.getBytes(StandardCharsets.UTF_8), entries);
@@ -113,6 +111,7 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
     }
   }
 
+  /** An added entry also removes its key. Dropped tokens always come with removed leases. */
   boolean isEmpty() {
     return removedKeys.isEmpty();
   }

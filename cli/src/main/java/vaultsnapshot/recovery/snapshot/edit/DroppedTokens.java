@@ -48,6 +48,7 @@ final class DroppedTokens {
   private DroppedTokens(OpenSnapshot snapshot) throws IOException {
     this.snapshot = snapshot;
     for (String prefix : Namespace.storagePrefixesByPath(snapshot).values()) {
+      // The tokens of a namespace with a separate keyring can't be decrypted.
       if (!Namespace.hasSeparateKeyring(snapshot, prefix)) {
         namespacePrefixes.add(prefix);
       }
@@ -84,21 +85,32 @@ final class DroppedTokens {
   }
 
   private void addWithDescendants(Predicate<Long> losesLease) throws IOException {
+    // A token without a TTL never expires, so it doesn't rely on its lease.
     addTokens(losesLease, token -> Json.wholeNumber(token, "ttl").orElse(0L) != 0);
+
+    // A child's key can sort before its parent's, so repeat until a pass finds no more children.
     Set<Long> descendantHashes = new HashSet<>();
     int previousCount;
     do {
       previousCount = hashes.size();
-      scanAllNamespaces(
-          PARENT_INDEX_PREFIX,
-          (key, _) -> {
-            if (coversKey(key.substring(0, key.lastIndexOf('/')))) {
-              hashIn(key).filter(hashes::add).ifPresent(descendantHashes::add);
-            }
-          });
+      scanAllNamespaces(PARENT_INDEX_PREFIX, (key, _) -> addIfParentDropped(key, descendantHashes));
     } while (hashes.size() > previousCount);
+
+    // The index has no accessors, so read those from the descendants' records.
     if (!descendantHashes.isEmpty()) {
       addTokens(descendantHashes::contains, _ -> true);
+    }
+  }
+
+  /**
+   * Adds the child in a key of the parent index, which is {@code sys/token/parent/PARENT/CHILD}.
+   */
+  private void addIfParentDropped(String key, Set<Long> descendantHashes) {
+    String parentKey = key.substring(0, key.lastIndexOf('/'));
+    Optional<Long> child = coversKey(parentKey) ? hashIn(key) : Optional.empty();
+    if (child.isPresent() && !hashes.contains(child.get())) {
+      hashes.add(child.get());
+      descendantHashes.add(child.get());
     }
   }
 
@@ -118,8 +130,8 @@ final class DroppedTokens {
             if (token.isPresent()) {
               hashes.add(hash.orElseThrow());
               if (salt != null) {
-                hashIn(SaltedTokenIds.hashOf(salt, Json.text(token.get(), "accessor").orElse("")))
-                    .ifPresent(hashes::add);
+                String accessor = Json.text(token.get(), "accessor").orElse("");
+                hashIn(SaltedTokenIds.hashOf(salt, accessor)).ifPresent(hashes::add);
               }
             }
           });
@@ -141,6 +153,7 @@ final class DroppedTokens {
         namespacePrefixes.stream().map(namespace -> namespace + prefix).toList(), visitor);
   }
 
+  /** Returns the first 64 bits of the salted hash that ends a key, or that is the whole text. */
   private static Optional<Long> hashIn(String key) {
     Matcher hash = SALTED_HASH.matcher(key).region(key.lastIndexOf('/') + 1, key.length());
     return hash.matches()

@@ -30,7 +30,7 @@ public record MountTableSize(int bytes, boolean isBuiltByCli) {
         }
       }
     }
-    return new MountTableSize(largest, false);
+    return new MountTableSize(largest, /* isBuiltByCli= */ false);
   }
 
   /**
@@ -50,7 +50,7 @@ public record MountTableSize(int bytes, boolean isBuiltByCli) {
   }
 
   static MountTableSize afterChanges(OpenSnapshot snapshot, ChangedEntries changes) {
-    MountTableSize largest = new MountTableSize(0, false);
+    MountTableSize largest = new MountTableSize(0, /* isBuiltByCli= */ false);
     for (String table : MountTables.TABLE_KEYS) {
       Optional<Integer> rewrittenBytes = changes.addedValueBytes(table);
       int bytes =

@@ -50,7 +50,8 @@ record MountTableWriter(MountTables tables, ChangedEntries changes) {
     wholeTableMounts.forEach(separateMounts::remove);
     entries.remove(tableKey);
     entries.forEach((key, listedMounts) -> {
-      if (!separateMounts.removeAll(listedMounts)) {
+      boolean isWanted = separateMounts.removeAll(listedMounts);
+      if (!isWanted) {
         changes.remove(key);
       }
     });
@@ -67,7 +68,7 @@ record MountTableWriter(MountTables tables, ChangedEntries changes) {
     JsonObject json =
         Json.of("type", table.endsWith("auth") ? "auth" : "mounts", "entries", tableEntries);
     ByteArrayOutputStream compressed = new ByteArrayOutputStream();
-    compressed.write('G');
+    compressed.write('G'); // Vault's marker for gzip.
     try (OutputStream gzip = new GZIPOutputStream(compressed)) {
       gzip.write(json.toString().getBytes(StandardCharsets.UTF_8));
     }

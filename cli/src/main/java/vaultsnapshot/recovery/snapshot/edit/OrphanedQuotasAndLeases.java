@@ -33,7 +33,7 @@ final class OrphanedQuotasAndLeases {
             .collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey));
   }
 
-  /** Records that a namespace or mount, such as {@code team/auth/ldap/}, isn't restored. */
+  /** Records that a path such as {@code team/auth/ldap/} isn't restored. Call this first. */
   void addLeftOut(String path) {
     leftOutPaths.add(path);
   }
@@ -57,6 +57,7 @@ final class OrphanedQuotasAndLeases {
    * skipped, because their tokens are removed with them.
    */
   void reportIfOrphanedLease(String key) {
+    // For example, namespaces/ID/sys/expire/id/database/creds/app/LEASE.
     int start = key.indexOf(LEASE_PREFIX);
     if (start < 0 || key.startsWith("auth/", start + LEASE_PREFIX.length())) {
       return;

@@ -11,8 +11,8 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.seal.SealedMessage;
 
 /**
- * Keeps a cluster's current recovery keys when it gets a snapshot from before they were replaced.
- * The retired ones could otherwise generate a root token.
+ * Keeps a cluster's current recovery keys when a restored snapshot has older ones. The retired keys
+ * could otherwise generate a root token.
  */
 final class RecoveryKeys {
   private static final List<String> STORAGE_KEYS =

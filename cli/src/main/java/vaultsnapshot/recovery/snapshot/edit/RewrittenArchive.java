@@ -126,8 +126,8 @@ public final class RewrittenArchive {
       json.addProperty("Size", stateBytes);
       metaJson = json.toString();
     }
-    // Keep the server's time, because readers compare it with the times in the records. A revert
-    // treats a secret ID as revived if a pause's backup lacks it, but is newer than the ID.
+    // Keep the server's time, because readers compare it with the times in the records. For
+    // example, with a later time, a secret ID issued after the snapshot would count as revived.
     ArchiveWriter.write(
         out, originalSnapshot.takenAt(), metaJson, stateBytes, content, target.sealKeys()::encrypt);
   }

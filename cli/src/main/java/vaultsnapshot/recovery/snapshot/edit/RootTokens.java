@@ -12,14 +12,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.storage.StoredJson;
 
 /**
- * Copies one cluster's root tokens into another cluster's snapshot. Tokens are stored under hashes
- * that depend on the cluster's salt, so their entries get new storage keys.
+ * Adds the target cluster's root tokens to the source cluster's snapshot, so that they stay valid
+ * after the restore. Tokens are stored under hashes that depend on the cluster's salt, so their
+ * entries get new storage keys.
+ *
+ * <p>{@code source} is the snapshot to restore, and {@code target} a fresh one of the target.
  */
 public final class RootTokens {
   static final String SALT_ENTRY = "sys/token/salt";
@@ -40,36 +44,36 @@ public final class RootTokens {
   /**
    * The target cluster's root tokens that stay valid.
    *
-   * @param sharesOperatorToken whether a copy keeps the caller's token although the source cluster
-   *     has it too
+   * @param sharesOperatorToken whether the operator's token is kept although the source has it too
    */
   public record KeptTokens(List<Token> tokens, boolean sharesOperatorToken) {}
 
-  static KeptTokens keepAll(OpenSnapshot target, OpenSnapshot snapshot, ChangedEntries changes)
+  /** For a move: keeps all of the target's root tokens. */
+  static KeptTokens keepAll(OpenSnapshot source, OpenSnapshot target, ChangedEntries changes)
       throws IOException {
-    return new KeptTokens(
-        transferTokens(rootTokenRecordsIn(target).values(), target, snapshot, changes), false);
+    List<Token> tokens = addToSource(rootTokenRecordsIn(target).values(), source, target, changes);
+    return new KeptTokens(tokens, /* sharesOperatorToken= */ false);
   }
 
   /**
-   * Keeps the root tokens that only the target has, and the caller's. A token's record contains the
-   * token, so a copy would reveal those that it shares with its source.
+   * For a test copy: keeps the root tokens that only the target has, and the operator's. A token's
+   * record contains the token, so the copy would reveal any token that also works in the source.
    */
   static KeptTokens keepUnshared(
+      OpenSnapshot source,
       OpenSnapshot target,
-      OpenSnapshot snapshot,
       Optional<String> operatorAccessor,
       ChangedEntries changes,
       RewriteReport report)
       throws IOException {
-    byte[] salt = snapshot.coreContent(SALT_ENTRY).orElseThrow();
+    byte[] salt = source.coreContent(SALT_ENTRY).orElseThrow();
     Map<String, JsonObject> recordsByNewKey = new HashMap<>();
     for (JsonObject record : rootTokenRecordsIn(target).values()) {
       recordsByNewKey.put(
           TOKEN_ID_PREFIX + SaltedTokenIds.hashOf(salt, requireField(record, "id")), record);
     }
     Set<String> sharedKeys = new HashSet<>();
-    snapshot.scan(recordsByNewKey.keySet(), (key, _) -> sharedKeys.add(key));
+    source.scan(recordsByNewKey.keySet(), (key, _) -> sharedKeys.add(key));
     List<JsonObject> keptRecords = new ArrayList<>();
     boolean sharesOperatorToken = false;
     for (Map.Entry<String, JsonObject> record : recordsByNewKey.entrySet()) {
@@ -85,45 +89,51 @@ public final class RootTokens {
             token.accessor());
       }
     }
-    return new KeptTokens(
-        transferTokens(keptRecords, target, snapshot, changes), sharesOperatorToken);
+    return new KeptTokens(addToSource(keptRecords, source, target, changes), sharesOperatorToken);
   }
 
-  private static List<Token> transferTokens(
+  /** Copies the target's entries of these tokens, rehashed with the source's salt. */
+  private static List<Token> addToSource(
       Collection<JsonObject> tokens,
-      OpenSnapshot tokenSource,
-      OpenSnapshot destination,
+      OpenSnapshot source,
+      OpenSnapshot target,
       ChangedEntries changes)
       throws IOException {
-    byte[] salt = tokenSource.coreContent(SALT_ENTRY).orElseThrow();
-    Map<String, String> newHashByOldHash =
-        newHashByOldHash(tokens, salt, destination.coreContent(SALT_ENTRY).orElseThrow());
-    tokenSource.scan(
+    byte[] targetSalt = target.coreContent(SALT_ENTRY).orElseThrow();
+    byte[] sourceSalt = source.coreContent(SALT_ENTRY).orElseThrow();
+    Map<String, String> newHashes = newHashByOldHash(tokens, targetSalt, sourceSalt);
+    Predicate<String> isKeptHash = newHashes::containsKey;
+
+    target.scan(
         TOKEN_PREFIXES,
         (key, content) -> {
-          int name = key.lastIndexOf('/') + 1;
-          if (!newHashByOldHash.containsKey(key.substring(name))
-              || (key.startsWith(PARENT_INDEX_PREFIX)
-                  && !newHashByOldHash.containsKey(
-                      key.substring(PARENT_INDEX_PREFIX.length(), name - 1)))) {
+          if (!hasOnlyKeptHashes(key, isKeptHash)) {
             return;
           }
           String text = new String(content.read(), StandardCharsets.UTF_8);
           if (key.startsWith(TOKEN_ID_PREFIX)) {
-            // A token's record also contains its parent token. If that is dropped, make it an
-            // orphan.
+            // A token's record contains its parent token, so orphan it unless the parent is kept.
             JsonObject token = StoredJson.parse(key, utf8(text));
-            if (!newHashByOldHash.containsKey(
-                SaltedTokenIds.hashOf(salt, Json.text(token, "parent").orElse("")))) {
+            String parent = Json.text(token, "parent").orElse("");
+            if (!isKeptHash.test(SaltedTokenIds.hashOf(targetSalt, parent))) {
               token.addProperty("parent", "");
               text = token.toString();
             }
           }
           // A lease's content repeats the token's hash, so replace it there too.
-          changes.put(
-              replaceHashes(key, newHashByOldHash), utf8(replaceHashes(text, newHashByOldHash)));
+          changes.put(replaceHashes(key, newHashes), utf8(replaceHashes(text, newHashes)));
         });
     return tokens.stream().map(RootTokens::summarize).toList();
+  }
+
+  /** Each key ends with a hash. The parent index has two: {@code sys/token/parent/PARENT/CHILD}. */
+  private static boolean hasOnlyKeptHashes(String key, Predicate<String> isKeptHash) {
+    int lastSlash = key.lastIndexOf('/');
+    if (!isKeptHash.test(key.substring(lastSlash + 1))) {
+      return false;
+    }
+    return !key.startsWith(PARENT_INDEX_PREFIX)
+        || isKeptHash.test(key.substring(PARENT_INDEX_PREFIX.length(), lastSlash));
   }
 
   /** A root token's accessor and creation time, without the token itself. */
@@ -175,7 +185,7 @@ public final class RootTokens {
   private static String replaceHashes(String text, Map<String, String> newHashByOldHash) {
     return SALTED_HASH
         .matcher(text)
-        .replaceAll(name -> newHashByOldHash.getOrDefault(name.group(), name.group()));
+        .replaceAll(hash -> newHashByOldHash.getOrDefault(hash.group(), hash.group()));
   }
 
   private static byte[] utf8(String text) {

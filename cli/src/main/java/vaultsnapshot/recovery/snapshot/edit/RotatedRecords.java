@@ -114,7 +114,7 @@ final class RotatedRecords {
       JsonObject account = Json.objectOrEmpty(record, part);
       account.remove("last_vault_rotation");
       account.remove("next_vault_rotation");
-      // The names stay, because a credential of another kind is more than a rotation.
+      // Keep the field names, because a credential of another kind is more than a rotation.
       for (String credential : List.of("password", "private_key")) {
         if (account.has(credential)) {
           account.addProperty(credential, "");

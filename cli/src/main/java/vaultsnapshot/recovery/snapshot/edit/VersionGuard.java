@@ -9,7 +9,7 @@ import vaultsnapshot.recovery.snapshot.OpenSnapshot;
 import vaultsnapshot.recovery.snapshot.ServerVersion;
 import vaultsnapshot.recovery.snapshot.SnapshotMounts;
 
-/** Keeps records that a newer version or the other product wrote out of the running cluster. */
+/** Refuses to give the running cluster records from a newer version or from the other product. */
 record VersionGuard(ServerVersion snapshotVersion, ServerVersion clusterVersion) {
   private static final int MAX_PATHS = 10;
 

@@ -76,7 +76,7 @@ public final class Alias {
     return accessor() + "/" + name();
   }
 
-  /** Returns whether two states of an alias are equal, ignoring the fields that logins update. */
+  /** Compares the ID, mount accessor, name and custom metadata, which logins don't update. */
   public boolean isSame(Alias other) {
     return id().equals(other.id())
         && accessorAndName().equals(other.accessorAndName())

@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * How the API spells stored fields, and which of them are durations. JSON output and saved plans
- * keep the names of {@link FieldRules#planFieldName}, because scripts and earlier files have those.
+ * How the API spells fields, and which are durations. A field has up to three names: the stored
+ * one, the API's, and its {@link FieldRules#planFieldName}. JSON output and saved plans keep the
+ * last, because scripts and earlier files rely on it.
  */
 public final class ApiFields {
   private static final Map<String, String> IRREGULAR_NAMES =

@@ -96,6 +96,7 @@ final class AuthMethodRows {
             // Unlike the role ID, hmac_key can't be set through the API, so a new value means a
             // recreated role.
             .withRecreationRule(RecreationRule.ifFieldChanges("hmac_key")),
+        // The role's name, which completes the path, is in the record's content.
         row(RecordFormat.ROLE_ID, "role_id/.+", "role/"),
         row(RecordFormat.SECRET_ID, "secret_id(_local)?/[^/]+/[^/]+", "$0"),
         row(RecordFormat.SECRET_ID_ACCESSOR, "accessor(_local)?/.+", "$0"),

@@ -15,8 +15,13 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /**
- * The {@link ItemTable} rows, which map storage records to items, for the secrets engines that
- * Vault and OpenBao have built in.
+ * The {@link ItemTable} rows for the built-in secrets engines, by {@link ItemTable#kindOf}.
+ *
+ * <p>A row has a regex for the storage key, and a template for the API path, in which {@code $0} is
+ * the whole key. The first row that matches wins. Field names are separated by spaces, and a
+ * repeated call adds more. Only the fields in {@code showing} are displayed with their values.
+ * Credentials are what clients or external systems depend on, including the counters of key
+ * versions. {@link RecordType} explains the other calls.
  */
 final class EngineRows {
   /** The fields that change when an Azure engine or auth method rotates its root credentials. */
@@ -128,6 +133,7 @@ final class EngineRows {
 
   private static List<RecordType> versionedKv() {
     return List.of(
+        // The template is empty, because only the record's content has the secret's path.
         row(RecordFormat.KV_METADATA, "[^/]+/metadata/.+", "")
             .showing("version oldest_version deleted_versions destroyed_versions")
             .showing("max_versions cas_required delete_version_after")

@@ -20,9 +20,9 @@ public record FieldChange(
     List<String> removed,
     List<String> added) {
   /** Returns a change that names only the field, without its old and new values. */
-  public static FieldChange of(String name, boolean credential) {
+  public static FieldChange of(String name, boolean isCredential) {
     return new FieldChange(
-        name, credential, Optional.empty(), Optional.empty(), List.of(), List.of());
+        name, isCredential, Optional.empty(), Optional.empty(), List.of(), List.of());
   }
 
   FieldChange withValues(String oldValue, String newValue) {

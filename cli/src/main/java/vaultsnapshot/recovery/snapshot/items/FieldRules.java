@@ -32,7 +32,8 @@ import vaultsnapshot.core.text.Json;
  * </ul>
  *
  * <p>The methods that add rules take field names as one space-separated string. {@code a.b} is the
- * field {@code b} in the object {@code a}.
+ * field {@code b} in the object {@code a}, which is then flattened. The methods that compare take
+ * states that went through {@link #flatten}.
  */
 public final class FieldRules {
   private static final String ZERO_TIME = "0001-01-01T00:00:00Z";
@@ -57,7 +58,7 @@ public final class FieldRules {
   private final JsonObject defaults = new JsonObject();
   private final List<AccountFields> accounts = new ArrayList<>();
   private final Set<String> downloadedFields = new HashSet<>();
-  private String addressField = "";
+  private String urlField = ""; // Only set if there are downloadedFields.
   private Optional<String> policyTextField = Optional.empty();
   private boolean showsNumbersAndBooleans;
 
@@ -124,14 +125,13 @@ public final class FieldRules {
    * count as equal if both states of the item have the same URL.
    */
   FieldRules markDownloaded(String fields, String urlField) {
-    addressField = urlField;
+    this.urlField = urlField;
     return addFields(downloadedFields, fields);
   }
 
   /**
-   * Marks a nested object as a user-defined map, in which an entry with an empty value differs from
-   * a missing entry. This is needed only if other rules refer to some of the map's entries as
-   * {@code a.b}.
+   * Marks a flattened object as a map, whose empty entries differ from missing ones. An object that
+   * no rule refers to as {@code a.b} isn't flattened, and already counts as a map.
    */
   FieldRules markUserMap(String field) {
     return addFields(userMapFields, field);
@@ -178,21 +178,21 @@ public final class FieldRules {
   }
 
   /**
-   * Returns the names of the fields with a password for an external system that were set in the old
-   * state of an item, and are empty in the later state. Reverting such a field overwrites nothing.
-   * A password is left out if its username or address has changed, because reverting it wouldn't be
-   * safe.
+   * Returns the password fields that were set in the earlier state, and are empty in the later one.
+   * Reverting such a field overwrites nothing. A password is left out if its username or address
+   * has changed, because reverting it wouldn't be safe.
    */
-  public List<String> erasedPasswordFields(JsonObject earlierState, JsonObject laterState) {
+  public List<String> erasedPasswordFields(JsonObject earlier, JsonObject later) {
     Set<String> erasedFields = new LinkedHashSet<>();
     Set<String> unsafeToRevertFields = new HashSet<>();
     for (AccountFields account : accounts) {
-      boolean isErased =
-          account.passwordFields().stream().noneMatch(field -> isSet(laterState.get(field)))
-              && differingFields(account.fieldsBoundToPassword(), earlierState, laterState)
-                  .isEmpty();
-      (isErased ? erasedFields : unsafeToRevertFields)
-          .addAll(differingFields(account.passwordFields(), earlierState, laterState));
+      List<String> changed = differingFields(account.passwordFields(), earlier, later);
+      boolean isEmpty = account.passwordFields().stream().noneMatch(name -> isSet(later.get(name)));
+      if (isEmpty && differingFields(account.fieldsBoundToPassword(), earlier, later).isEmpty()) {
+        erasedFields.addAll(changed);
+      } else {
+        unsafeToRevertFields.addAll(changed);
+      }
     }
     erasedFields.removeAll(unsafeToRevertFields);
     return List.copyOf(erasedFields);
@@ -202,9 +202,7 @@ public final class FieldRules {
     return defaults.deepCopy();
   }
 
-  /**
-   * Returns a copy in which the nested objects that the rules refer to become {@code a.b} fields.
-   */
+  /** Returns a copy with {@code a.b} fields for the nested objects that the rules refer to. */
   public JsonObject flatten(JsonObject record) {
     JsonObject flatRecord = new JsonObject();
     for (Map.Entry<String, JsonElement> field : record.entrySet()) {
@@ -249,10 +247,9 @@ public final class FieldRules {
 
   /** Returns those of the given fields that differ, even if the rules say to ignore them. */
   public List<String> differingFields(Collection<String> fields, JsonObject one, JsonObject other) {
-    boolean hasSameAddress =
-        isSet(one.get(addressField)) && one.get(addressField).equals(other.get(addressField));
+    boolean hasSameUrl = isSet(one.get(urlField)) && one.get(urlField).equals(other.get(urlField));
     return fields.stream()
-        .filter(field -> !(hasSameAddress && downloadedFields.contains(field)))
+        .filter(field -> !(hasSameUrl && downloadedFields.contains(field)))
         .filter(field -> !isSame(field, normalizedValue(one, field), normalizedValue(other, field)))
         .toList();
   }
@@ -331,6 +328,7 @@ public final class FieldRules {
         || (value instanceof JsonObject object && object.isEmpty());
   }
 
+  /** Includes the values only if the rules allow displaying them. */
   public FieldChange toFieldChange(String field, JsonElement from, JsonElement to) {
     FieldChange change = FieldChange.of(planFieldName(field), credentialFields.contains(field));
     if (shownFields.contains(field) && isList(from) && isList(to)) {

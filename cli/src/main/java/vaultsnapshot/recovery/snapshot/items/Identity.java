@@ -27,6 +27,9 @@ import vaultsnapshot.recovery.snapshot.storage.Protos.MapEntryField;
  * An entity, a group or a local alias in Vault's identity store. Instances are immutable. A
  * modified copy keeps all other stored protobuf fields, including those that this class doesn't
  * know.
+ *
+ * <p>A local alias can only be read and compared. The methods that return a copy, an ID path, an
+ * alias key or a bucket's message are for entities and groups.
  */
 public final class Identity {
   /** The pseudo-field that is reported as changed when aliases were deleted and recreated. */
@@ -63,27 +66,28 @@ public final class Identity {
   public static Identity fromApi(JsonObject apiJson) {
     List<ProtobufMessage> metadata = toMapEntries(Json.objectOrEmpty(apiJson, "metadata"));
     List<String> policies = Json.texts(apiJson, "policies");
-    if (!apiJson.has("type")) {
-      return entity(
-              messageFromStrings(apiJson, Map.of("id", EntityField.ID, "name", EntityField.NAME))
-                  .withMessages(EntityField.METADATA, metadata)
-                  .withTexts(EntityField.POLICIES, policies)
-                  .withFlag(EntityField.DISABLED, Json.flag(apiJson, "disabled").orElse(false)))
-          .withAliases(Json.objects(apiJson, "aliases").stream().map(Alias::fromApi));
+    boolean isEntity = !apiJson.has("type");
+    if (isEntity) {
+      ProtobufMessage message =
+          messageFromStrings(apiJson, Map.of("id", EntityField.ID, "name", EntityField.NAME))
+              .withMessages(EntityField.METADATA, metadata)
+              .withTexts(EntityField.POLICIES, policies)
+              .withFlag(EntityField.DISABLED, Json.flag(apiJson, "disabled").orElse(false));
+      Stream<Alias> aliases = Json.objects(apiJson, "aliases").stream().map(Alias::fromApi);
+      return entity(message).withAliases(aliases);
     }
-    return group(
-            messageFromStrings(
-                    apiJson,
-                    Map.of("id", GroupField.ID, "name", GroupField.NAME, "type", GroupField.TYPE))
-                .withTexts(GroupField.POLICIES, policies)
-                .withMessages(GroupField.METADATA, metadata))
+
+    Map<String, Integer> textFields =
+        Map.of("id", GroupField.ID, "name", GroupField.NAME, "type", GroupField.TYPE);
+    ProtobufMessage message =
+        messageFromStrings(apiJson, textFields)
+            .withTexts(GroupField.POLICIES, policies)
+            .withMessages(GroupField.METADATA, metadata);
+    Optional<JsonObject> alias = Json.object(apiJson, "alias").filter(json -> !json.isEmpty());
+    return group(message)
         .withParentIds(Json.texts(apiJson, "parent_group_ids"))
         .withMemberIds(Json.texts(apiJson, "member_entity_ids"))
-        .withAliases(
-            Json.object(apiJson, "alias")
-                .filter(alias -> !alias.isEmpty())
-                .map(Alias::fromApi)
-                .stream());
+        .withAliases(alias.map(Alias::fromApi).stream());
   }
 
   /** Copies string fields of an API response into the protobuf fields with the given numbers. */
@@ -265,9 +269,9 @@ public final class Identity {
   }
 
   /**
-   * Returns a copy in which the function has replaced the identity's own ID and the IDs of its
-   * members and parent groups. The aliases get the new owner ID, as do the placeholder alias IDs
-   * that {@link #withOnlyApiWritableFields} builds from it.
+   * Returns a copy with its own, its members' and its parent groups' IDs mapped. The aliases get
+   * the new owner ID. Call {@link #withOnlyApiWritableFields} first if the alias IDs must change
+   * too, because only its placeholders contain the owner's ID.
    */
   public Identity withMappedIds(UnaryOperator<String> ids) {
     String newId = ids.apply(id());
@@ -305,11 +309,9 @@ public final class Identity {
   }
 
   /**
-   * Returns a copy with the given name, disabled flag, policies and metadata.
-   *
-   * @param settings the new values, in the format of {@link #settings}
-   * @param source an identity that already has the new values. Each changed field except the
-   *     policies is copied from its stored protobuf message
+   * Returns a copy with other {@link #settings}. The policies come from {@code settings}. Each
+   * other field that differs is copied as stored from {@code source}, which must have the new
+   * value.
    */
   public Identity withSettings(JsonObject settings, Identity source) {
     Map<String, Integer> fieldNumbers =
@@ -379,8 +381,8 @@ public final class Identity {
   }
 
   /**
-   * Returns the protobuf message that this kind of identity storage bucket holds for this identity,
-   * if any. An entity is split in two, because its local aliases are stored in a separate bucket.
+   * Returns the part of this identity that is stored in a kind of bucket, if any. An entity has two
+   * parts, because its local aliases are stored in a separate bucket.
    */
   public Optional<ProtobufMessage> messageForBucket(IdentityBucket.Kind bucketKind) {
     if (isGroup()) {
@@ -446,9 +448,7 @@ public final class Identity {
         && !one.fields().get(ALIAS_IDS_FIELD).equals(other.fields().get(ALIAS_IDS_FIELD));
   }
 
-  /**
-   * Compares as {@code diff} does. Each field change leads from the later state back to this one.
-   */
+  /** Compares as {@code diff} does. Each change leads from the later state back to this one. */
   public ItemComparison compareWithLater(Identity later) {
     return ItemComparison.laterToEarlier(
         toPartWithoutStorageKey(), later.toPartWithoutStorageKey());

@@ -89,6 +89,7 @@ public final class IdentityBucket {
     };
   }
 
+  /** The server marks content that is compressed with Snappy by a leading {@code S}. */
   private static byte[] decompress(byte[] content) throws IOException {
     if (content.length == 0 || content[0] != 'S') {
       return content;

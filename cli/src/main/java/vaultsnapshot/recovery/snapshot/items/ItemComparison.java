@@ -25,11 +25,11 @@ public record ItemComparison(List<FieldChange> fieldChanges, boolean isRecreated
         new ArrayList<>(type.fieldRules().changesBetween(from.fields(), to.fields()));
     if (type.form() == RecordType.RecordFormat.IDENTITIES
         && Identity.hasRecreatedAliases(from, to)) {
-      fieldChanges.add(FieldChange.of(Identity.ALIAS_IDS_FIELD, false));
+      fieldChanges.add(FieldChange.of(Identity.ALIAS_IDS_FIELD, /* isCredential= */ false));
     }
     if (type.form() == RecordType.RecordFormat.OIDC_KEY
         && RecreationRule.lostSigningKeysEarly(earlier, later)) {
-      fieldChanges.add(FieldChange.of("keys", true));
+      fieldChanges.add(FieldChange.of("keys", /* isCredential= */ true));
     }
     boolean isRecreated =
         !earlier.id().equals(later.id()) || type.recreationRule().wasRecreated(earlier, later);

@@ -128,7 +128,7 @@ public final class ItemPart {
   }
 
   private String versionKey(String salt, long version) {
-    KvMount mount = new KvMount(parsedKey.mountPath(), kvStoragePrefix(), true);
+    KvMount mount = new KvMount(parsedKey.mountPath(), kvStoragePrefix(), /* isVersioned= */ true);
     return KvVersionReader.dataStorageKey(
         mount, salt, path.substring(parsedKey.mountPath().length()), version);
   }

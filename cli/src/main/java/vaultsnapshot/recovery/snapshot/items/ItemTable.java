@@ -204,9 +204,7 @@ public final class ItemTable {
             .withRecreationRule(RecreationRule.ifFieldChanges("client_id")));
   }
 
-  /**
-   * Returns the first row of a {@linkplain #kindOf mount kind} that matches, or {@code UNKNOWN}.
-   */
+  /** Returns the first row of a mount kind that matches, or {@code UNKNOWN}. */
   public static RecordType findRow(String mount, String relativeKey) {
     for (RecordType row : ROWS.getOrDefault(mount, List.of())) {
       if (row.matches(relativeKey)) {
@@ -216,9 +214,7 @@ public final class ItemTable {
     return WAL_ROW.matches(relativeKey) ? WAL_ROW : UNKNOWN;
   }
 
-  /**
-   * Returns the name of a mount's rows, such as {@code KV v2}, {@code pki} or {@code auth/ldap}.
-   */
+  /** Returns the key of a mount's rows, such as {@code KV v2} or {@code auth/ldap}. */
   public static String kindOf(Mount mount) {
     return (mount.isAuthMethod() ? "auth/" : "") + mount.typeAndVersion().replaceFirst("^ns_", "");
   }

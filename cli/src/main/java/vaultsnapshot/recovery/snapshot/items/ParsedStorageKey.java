@@ -49,7 +49,7 @@ public record ParsedStorageKey(
     return type.relativePathOf(relativeKey);
   }
 
-  /** Returns the ID of the item at {@link #path}, followed by a name from the record's content. */
+  /** Returns the item's ID. If {@link #path} is incomplete, pass its rest from the content. */
   public String itemId(String nameInContent) {
     return mountStoragePrefix + itemName() + nameInContent;
   }

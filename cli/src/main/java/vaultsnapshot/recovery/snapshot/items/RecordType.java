@@ -101,9 +101,7 @@ public final class RecordType {
           || this == IDENTITIES;
     }
 
-    /**
-     * Returns whether this is a recoverable item's main record, in JSON that needs no conversion.
-     */
+    /** Returns whether this is a recoverable item's main record, in JSON that is used as is. */
     public boolean isJson() {
       return this == JSON
           || this == NAMED_JSON
@@ -332,9 +330,7 @@ public final class RecordType {
     return keyPattern.matcher(relativeKey).matches();
   }
 
-  /**
-   * Replaces {@code $1} and the like with the groups that the row's regex captures from the key.
-   */
+  /** Replaces {@code $1} and the like with the groups of the row's regex in the key. */
   String expandTemplate(String template, String relativeKey) {
     Matcher match = keyPattern.matcher(relativeKey);
     if (!match.matches()) {

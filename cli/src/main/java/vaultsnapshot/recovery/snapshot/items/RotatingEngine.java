@@ -7,6 +7,7 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
 
 /** The secrets engines that rotate the passwords of static roles on their own. */
 public enum RotatingEngine {
+  // The last argument is the maxRotationDelay in seconds.
   DATABASE("database", StalePasswords.STATIC_ROLE_PREFIX, "static-roles/", 7),
   LDAP("ldap", StalePasswords.STATIC_ROLE_PREFIX, "static-role/", 7),
   OPENLDAP("openldap", StalePasswords.STATIC_ROLE_PREFIX, "static-role/", 7),
@@ -49,8 +50,8 @@ public enum RotatingEngine {
   }
 
   /**
-   * Returns whether the CLI can rotate a recovered role's password. The AWS engine has no {@code
-   * rotate-role} endpoint, so a pause can only avoid its scheduled rotations.
+   * The AWS engine has no {@code rotate-role} endpoint, so the CLI can't rotate a recovered role's
+   * password. It can only time a pause so that no scheduled rotation falls into it.
    */
   public boolean rotatesOnRequest() {
     return this != AWS;

@@ -22,9 +22,7 @@ public final class StorageKeyParser {
   private final Map<String, OwningMount> mountsByPrefix = new HashMap<>();
   private final Map<String, OwningMount> mountsByAccessor = new HashMap<>();
 
-  /**
-   * A record's mount. The flags are {@link Mount#isDefaultMount} and {@link Mount#isSelfContained}.
-   */
+  /** A record's mount. See {@link Mount#isDefaultMount} and {@link Mount#isSelfContained}. */
   private record OwningMount(
       String path, String kind, boolean isBuiltIn, boolean isSelfContained) {}
 
@@ -50,38 +48,48 @@ public final class StorageKeyParser {
 
   public ParsedStorageKey parse(String key) {
     String namespacePrefix = key.substring(0, endOfIdSegment(key, 0, "namespaces/"));
-    String mountPrefix = key.substring(0, endOfMount(key, namespacePrefix.length()));
-    String namespace =
-        namespacePathsByPrefix.getOrDefault(namespacePrefix, "sys/raw/" + namespacePrefix);
-    boolean isReadable = readablePrefixes.contains(namespacePrefix);
-    boolean isWorkflow = key.startsWith(Namespace.WORKFLOWS_PREFIX, namespacePrefix.length());
+    // A record of an unknown namespace or mount is named by its path in Vault's sys/raw/ API.
+    String rawPath = "sys/raw/" + namespacePrefix;
+    String namespace = namespacePathsByPrefix.getOrDefault(namespacePrefix, rawPath);
+
     // Recognize sys/ by the storage key and not by the mount table, so that tokens and leases are
-    // identified even in a namespace that can't be decrypted.
-    OwningMount owner =
-        isWorkflow || key.startsWith("sys/", namespacePrefix.length())
-            ? new OwningMount(namespace + "sys/", systemMountKind, true, true)
-            : mountsByPrefix.get(mountPrefix);
-    String prefix = owner == null ? namespacePrefix : mountPrefix;
-    String relativeKey = key.substring(prefix.length());
-    RecordType type =
-        ItemTable.findRow(owner == null ? ItemTable.NO_MOUNT_KIND : owner.kind(), relativeKey);
-    return new ParsedStorageKey(
-        isReadable || type.form() == RecordFormat.NOISE ? type : ItemTable.LOCKED,
-        namespace,
-        owner == null ? "sys/raw/" + namespacePrefix : owner.path(),
-        isWorkflow ? namespacePrefix + "sys/" : prefix,
-        relativeKey);
+    // identified even in a namespace that can't be decrypted. OpenBao's workflows belong to sys/,
+    // but are stored outside its prefix.
+    int start = namespacePrefix.length();
+    boolean isWorkflow = key.startsWith(Namespace.WORKFLOWS_PREFIX, start);
+    if (isWorkflow || key.startsWith("sys/", start)) {
+      String sysPrefix = namespacePrefix + "sys/";
+      String relativeKey = key.substring(isWorkflow ? start : sysPrefix.length());
+      RecordType type = typeOf(namespacePrefix, systemMountKind, relativeKey);
+      return new ParsedStorageKey(type, namespace, namespace + "sys/", sysPrefix, relativeKey);
+    }
+
+    String mountPrefix = key.substring(0, endOfMount(key, start));
+    OwningMount owner = mountsByPrefix.get(mountPrefix);
+    if (owner == null) {
+      String relativeKey = key.substring(start);
+      RecordType type = typeOf(namespacePrefix, ItemTable.NO_MOUNT_KIND, relativeKey);
+      return new ParsedStorageKey(type, namespace, rawPath, namespacePrefix, relativeKey);
+    }
+
+    String relativeKey = key.substring(mountPrefix.length());
+    RecordType type = typeOf(namespacePrefix, owner.kind(), relativeKey);
+    return new ParsedStorageKey(type, namespace, owner.path(), mountPrefix, relativeKey);
+  }
+
+  /** Routine records are only counted, so they keep their type even if they can't be decrypted. */
+  private RecordType typeOf(String namespacePrefix, String mountKind, String relativeKey) {
+    RecordType type = ItemTable.findRow(mountKind, relativeKey);
+    boolean isReadable = readablePrefixes.contains(namespacePrefix);
+    return isReadable || type.form() == RecordFormat.NOISE ? type : ItemTable.LOCKED;
   }
 
   /**
-   * Returns the index in a storage key at which the mount's storage prefix ends, or {@code start}
-   * if the key is outside all mounts. It uses no regular expression, because commands look up
-   * millions of keys.
+   * Returns where a mount's storage prefix ends in a key, or {@code start} if there is none. It
+   * uses no regular expression, because commands look up millions of keys.
    */
   private static int endOfMount(String key, int start) {
-    return key.startsWith("sys/", start)
-        ? start + "sys/".length()
-        : Math.max(endOfIdSegment(key, start, "logical/"), endOfIdSegment(key, start, "auth/"));
+    return Math.max(endOfIdSegment(key, start, "logical/"), endOfIdSegment(key, start, "auth/"));
   }
 
   /**
@@ -116,6 +124,8 @@ public final class StorageKeyParser {
               SECRET_ID,
               SECRET_ID_ACCESSOR ->
               true;
+          // The table knows the items of built-in and self-contained mounts, so any other record
+          // there may be internal state. In other mounts, it may be an item of an unknown plugin.
           case UNKNOWN ->
               !owner.isBuiltIn()
                   && !owner.isSelfContained()

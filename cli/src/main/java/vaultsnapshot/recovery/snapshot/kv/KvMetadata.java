@@ -260,7 +260,7 @@ public final class KvMetadata {
                       laterVersion.number(),
                       laterVersion.createdAt(),
                       Instant.EPOCH,
-                      false,
+                      /* isDestroyed= */ false,
                       laterVersion.author()));
       boolean isNew = laterVersion.number() > earlier.currentVersion;
       boolean hasNewDeletionTime =
@@ -297,9 +297,7 @@ public final class KvMetadata {
         .filter(Instant.EPOCH::isBefore);
   }
 
-  /**
-   * Returns when the newest version was deleted, if it was by then, or else when it was written.
-   */
+  /** Returns when the newest version was written or, if it was deleted by then, deleted. */
   public Optional<Instant> changedAt(Instant takenAt) {
     return versions.stream()
         .max(Comparator.comparingLong(Version::number))
@@ -364,9 +362,7 @@ public final class KvMetadata {
     return Settings.ofEngine(config).toJson();
   }
 
-  /**
-   * Reads a setting that only OpenBao has, from a secret's metadata or an engine's configuration.
-   */
+  /** Reads this OpenBao-only setting from a secret's metadata or an engine's configuration. */
   public static boolean requiresMetadataCas(ProtobufMessage message) {
     return message.number(OpenBaoKvField.METADATA_CAS_REQUIRED) > 0;
   }
