@@ -7,7 +7,7 @@ package vaultsnapshot.cli.terminal;
 public final class DisplayNames {
   private DisplayNames() {}
 
-  /** Returns a value unchanged if it has no display name of its own. */
+  /** Returns the value's display name, or the value itself if it has none. */
   public static String forJsonValue(String value) {
     return switch (value) {
       // The states that the commands 'status' and 'list' show

@@ -21,7 +21,6 @@ import java.util.regex.Pattern;
 public record Layout(int width, Window window) {
   public static final Layout PLAIN = new Layout(0);
 
-  /** The size of a terminal. */
   public record Window(int rows, int columns) {
     /** For a terminal that reports no size. It is so wide that lines aren't wrapped. */
     static final Window UNKNOWN = new Window(40, 10_000);

@@ -13,7 +13,7 @@ public record ListLimit(int maxEntries) {
   /** Shows every entry. Used for pipes, and for {@code --all}. */
   public static final ListLimit UNLIMITED = new ListLimit(Integer.MAX_VALUE);
 
-  /** Leaves the rest of a 40-line screen for the prompt, and the lines that name snapshots. */
+  /** Leaves the rest of a 40-line screen for the prompt and the lines that name snapshots. */
   public static final int MAX_PLAN_LINES = 36;
 
   /** Leaves the rest of the screen for the progress messages of a pause or a restore. */

@@ -14,7 +14,7 @@ import java.nio.file.StandardOpenOption;
  * can see what they are answering.
  */
 public final class RedirectedOutput extends FilterOutputStream {
-  /** Only on for commands that may prompt. Other commands can print gigabytes, or secrets. */
+  /** On only for commands that may change the cluster. Others can print gigabytes, or secrets. */
   private static volatile boolean isRecording;
 
   private final ByteArrayOutputStream bytesSinceLastQuestion = new ByteArrayOutputStream();

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 import vaultsnapshot.core.text.Printable;
 
 /**
- * A stream that hides secrets from the command line, and escapes control characters, because text
- * from servers and snapshots could manipulate the terminal. The {@code write} methods bypass both,
- * so use {@link #writeBytes} to write control characters on purpose.
+ * A stream that redacts secrets typed as arguments. It also escapes control characters, because
+ * text from servers and snapshots could manipulate the terminal. The {@code write} methods bypass
+ * both, so use {@link #writeBytes} to write control characters on purpose.
  */
 public final class SafeOutput extends PrintStream {
   private final SecretsInArguments secrets;

@@ -28,7 +28,7 @@ public final class ScriptInput extends InputStream {
     this.in = new PushbackInputStream(in, 2 * MAX_ANSWER_BYTES);
   }
 
-  /** Runs a task that may read keys. An answer that precedes them is held back until it ends. */
+  /** Runs a task that may read keys. A yes or no before the keys is held back until it ends. */
   public <T> T readKeysBeforeAnswers(Task<T> task) throws IOException, InterruptedException {
     expectsKeys = true;
     try {

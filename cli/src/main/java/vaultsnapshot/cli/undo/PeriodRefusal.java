@@ -121,7 +121,10 @@ record PeriodRefusal(
         .orElse("");
   }
 
-  /** Returns the command with an {@code --exclude} for each write outside the window, if any. */
+  /**
+   * Returns the command with an {@code --exclude} for each write outside the window. Returns empty
+   * if that option can't select those writes, or no other change would be left.
+   */
   private Optional<String> commandExcludingOutsideWrites(
       ReviewableUndo undo, Optional<String> toArgument) throws IOException {
     Set<FullPath> outsidePaths = undo.plan().pathsWrittenOutsideWindow();

@@ -104,7 +104,7 @@ record ReviewableUndo(Inputs inputs, UndoArguments arguments, PlannedUndo planne
     return hints;
   }
 
-  /** Returns the paths dropped at the prompt, as {@code --exclude} options if those match. */
+  /** Returns the paths dropped at the prompt, as {@code --exclude} if that can select them. */
   private Exclusions enteredExclusions() throws IOException {
     Set<FullPath> paths = plannedRun.selection().droppedPaths().all();
     return plannedRun.canExclude(paths)

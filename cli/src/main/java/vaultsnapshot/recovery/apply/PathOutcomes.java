@@ -100,7 +100,7 @@ final class PathOutcomes {
     paths.forEach(path -> failures.putIfAbsent(path, reason));
   }
 
-  /** Adds to a failure that somebody else wrote meanwhile, or that the write may still arrive. */
+  /** Adds a detail to a failure, such as a concurrent write, or a request still in flight. */
   synchronized void addExplanation(List<FullPath> paths, ItemProblem explanation) {
     paths.forEach(path -> explanations.put(path, explanation));
   }

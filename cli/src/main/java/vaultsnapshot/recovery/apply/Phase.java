@@ -8,12 +8,12 @@ import java.util.List;
  * have after it. No order can guarantee that for every deny rule or overlapping glob.
  *
  * <p>The {@code OPERATOR_} phases keep the operator's token working. The {@code DEFERRED_} phases
- * hold the steps that it is denied until the run has returned its permissions.
+ * hold the steps that the token may only write once the run has restored its permissions.
  */
 public enum Phase {
   /** Writes storage records while clients are paused. They change atomically, in no order. */
   PAUSE,
-  /** Writes nothing, but checks that the items whose access will change are still as planned. */
+  /** Only checks that the items whose access will change haven't drifted since planning. */
   CHECK_UNCHANGED,
   /**
    * Takes access away: disables entities, removes group members and aliases, and detaches policies

@@ -13,8 +13,8 @@ import java.util.Set;
  * <p>A step with a lockout risk goes last, or just before the first step that depends on it. For
  * example, a policy must be detached from the operator's group before its text grants more.
  *
- * <p>A step that the token is denied at first follows the steps that could return its permissions.
- * REVOKE_ACCESS, ROLE_POLICIES and MOUNT_MOVES never wait so, because every grant depends on them.
+ * <p>A step that the token is denied at first follows the steps that could restore its permissions,
+ * except in REVOKE_ACCESS, ROLE_POLICIES and MOUNT_MOVES, because every grant depends on those.
  */
 final class WriteOrder {
   private static final Comparator<WriteStep> BY_PHASE_THEN_LOCKOUT_RISK =
@@ -81,7 +81,7 @@ final class WriteOrder {
             .filter(step -> step.namespace().equals(policyStep.namespace()))
             .anyMatch(step -> step.accessGain().overlaps(attachment));
     if (getsAttachedToOperator) {
-      // The text must be right before the next phase attaches the policy.
+      // The text must be correct when the next phase attaches the policy.
       return Phase.POLICIES;
     }
     // Policies follow the deferred access changes, unless the operator may need them for those.

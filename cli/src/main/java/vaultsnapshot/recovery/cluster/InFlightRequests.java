@@ -28,7 +28,7 @@ public record InFlightRequests(VaultSession cluster, PollingClock pollingClock) 
 
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Most requests finish within this time, so it is the wait if they can't be listed. */
+  /** How long to wait if requests can't be listed. Most finish within this time. */
   private static final Duration TYPICAL_REQUEST_TIME = Duration.ofSeconds(1);
 
   /**

@@ -51,7 +51,7 @@ public record NamespaceWithSeal(String path, List<String> descendantPaths) {
     return path.substring(parentPath().length()).replace("/", "");
   }
 
-  /** OpenBao rejects {@code seal-status} for a namespace without its own seal. */
+  /** False for a namespace without its own seal, for which OpenBao rejects the request. */
   private boolean probeIsUnsealedWithSeal(VaultSession cluster) throws InterruptedException {
     try {
       return DataApi.of(cluster, parentPath())

@@ -30,7 +30,7 @@ public record NetworkSpeed(Duration roundTrip, long snapshotBytes, Optional<Dura
 
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
 
-  /** Linux's default limit for a TCP send buffer. */
+  /** The most that can be unsent after the last write: Linux's default TCP send buffer limit. */
   private static final long MAX_BUFFERED_BYTES = 4 << 20;
 
   /** Measures the network by timing test requests, which need no token and change nothing. */

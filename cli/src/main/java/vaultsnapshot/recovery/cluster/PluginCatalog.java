@@ -28,13 +28,13 @@ public final class PluginCatalog implements Plugin.Catalog {
     return catalog.isPresent();
   }
 
-  /** Assumes so if the catalog is unreadable, so that no mount's data is left out. */
+  /** Returns true if the catalog is unreadable, so that no mount's data is left out. */
   @Override
   public boolean has(Plugin plugin) {
     return catalog.isEmpty() || versions(plugin.name()).contains(plugin.version());
   }
 
-  /** The name has the form TYPE/NAME. An unversioned plugin has the version "". */
+  /** The name has the form TYPE/NAME. */
   @Override
   public Set<String> versions(String name) {
     if (catalog.isEmpty()) {

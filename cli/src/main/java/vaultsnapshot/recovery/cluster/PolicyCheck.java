@@ -66,7 +66,7 @@ public record PolicyCheck(Map<String, String> errorsByPolicy, boolean isComplete
       DataApi api, String path, Map<String, String> errorsByPolicy, AtomicBoolean isComplete)
       throws InterruptedException {
     try {
-      // A read makes Vault parse the policy, and fails if that does.
+      // Vault parses a policy when it is read, so reading an invalid one fails.
       if (!api.canRead(path)) {
         isComplete.set(false);
       }

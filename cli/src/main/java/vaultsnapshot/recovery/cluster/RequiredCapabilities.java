@@ -83,7 +83,7 @@ public enum RequiredCapabilities {
     this.rulesText = rulesText;
   }
 
-  /** Returns capabilities by path. The mounts that the task writes to have a trailing slash. */
+  /** Returns capabilities by path, given the mounts to write to, each with a trailing slash. */
   public Map<String, Set<String>> rules(Collection<String> mountPaths) {
     Map<String, Set<String>> rules = new LinkedHashMap<>();
     rulesText

@@ -35,7 +35,7 @@ public record StandbyCheck(VaultSession cluster, TargetCluster target, PollingCl
    */
   public record StandbyProblem(String node, boolean isResponding) {}
 
-  /** A standby has caught up when it serves {@code path}, with no other value in {@code field}. */
+  /** A standby has caught up if it serves {@code path}, and {@code field} matches or is absent. */
   public record ExpectedValue(String namespace, String path, String field, String fieldValue) {
     /** Expects the mount's UUID, because a stale standby can have another mount at its path. */
     public static ExpectedValue of(NamespacedMount mount) {
@@ -52,7 +52,7 @@ public record StandbyCheck(VaultSession cluster, TargetCluster target, PollingCl
     return findProblems(List.of());
   }
 
-  /** Also finds the standbys that are still paused, or don't return the expected values. */
+  /** Returns the standbys that are unavailable, still paused, or lack the expected values. */
   public List<StandbyProblem> findProblems(List<ExpectedValue> expected)
       throws IOException, InterruptedException {
     List<StandbyProblem> problems = new ArrayList<>();

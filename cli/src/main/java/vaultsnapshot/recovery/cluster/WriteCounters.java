@@ -28,7 +28,7 @@ import vaultsnapshot.vault.StatusApi;
 public final class WriteCounters implements AutoCloseable {
   private static final String MARKER_CREATE_METRIC = "route.create.cubbyhole-";
 
-  /** There are two deletes, because a marker from an earlier run is deleted first. */
+  /** What the test writes must add. One of the deletes removes an earlier run's marker. */
   private static final Map<String, Long> TEST_WRITE_COUNTS =
       Map.of(
           MARKER_CREATE_METRIC, 1L, "route.update.cubbyhole-", 1L, "route.delete.cubbyhole-", 2L);

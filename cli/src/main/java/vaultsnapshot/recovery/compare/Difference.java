@@ -44,7 +44,7 @@ public record Difference(
   public static final Difference MISSING = of(State.MISSING, List.of());
   public static final Difference SAME = of(State.SAME, List.of());
 
-  /** The facts that are only passed on to the {@link PlannedChange}, which explains them. */
+  /** See {@link PlannedChange}. Empty {@code writtenPaths} stand for the change's own path. */
   record PlanDetails(
       Optional<EarlierKvVersion> formerVersion,
       List<FullPath> writtenPaths,
@@ -77,7 +77,7 @@ public record Difference(
     /** A write through the API can't give the item its original ID, as a pause would. */
     GETS_NEW_ID,
 
-    /** An existing KV v2 secret keeps its metadata, and certainly its current version. */
+    /** An existing KV v2 secret keeps its metadata, and its current version is known to survive. */
     KEEPS_HISTORY,
 
     /**
@@ -186,7 +186,7 @@ public record Difference(
         .withMark(Mark.RECREATED);
   }
 
-  /** Adds to the hash, which reveals a later edit of the same fields, as remarks wouldn't. */
+  /** Adds values to the hash. Unlike the remarks, it reveals a later edit of the same fields. */
   public Difference withLiveValuesHashed(Object... liveValues) {
     if (state == State.SAME) {
       return this;

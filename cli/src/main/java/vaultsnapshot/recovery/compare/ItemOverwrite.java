@@ -223,7 +223,7 @@ final class ItemOverwrite {
     return remarks;
   }
 
-  /** Keeps the current credentials, bound fields, and fields that the server sets. */
+  /** Returns the old record, with the current credentials, bound fields and server-set fields. */
   private JsonObject recordWithCurrentCredentials(List<String> boundFields) {
     FieldRules rules = oldItem.fieldRules();
     JsonObject fields = oldItem.fields().deepCopy();
