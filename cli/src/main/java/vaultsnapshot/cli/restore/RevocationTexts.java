@@ -15,9 +15,7 @@ import vaultsnapshot.recovery.snapshot.leases.Lease;
 
 /** The next steps that revoke tokens that shouldn't be valid after a restore. */
 record RevocationTexts(TargetCluster target, CommandRenderer commands) {
-  /**
-   * The most tokens that get a command each, whatever the screen's size: no later run lists them.
-   */
+  /** Not reduced to fit the screen, because no later run can list the tokens again. */
   private static final int MAX_COMMANDS = 10;
 
   /**
@@ -82,7 +80,7 @@ record RevocationTexts(TargetCluster target, CommandRenderer commands) {
     if (tokens.isEmpty() || isOnlyInitialToken) {
       return "";
     }
-    // The renderer adds VAULT_ADDR, or a command could revoke the token in its original cluster.
+    // Each command sets VAULT_ADDR, because the accessor also works in the token's source cluster.
     return "These root tokens aren't in the snapshot, but were carried over and can read the restored data. After an attack, revoke all but your own. If you restored another cluster's snapshot here earlier, some belong to that cluster. Identify those by their creation times, and revoke them. This also revokes their child tokens."
         + tokens.stream()
             .map(token ->

@@ -13,7 +13,8 @@ final class VersionTexts {
   private VersionTexts() {}
 
   /**
-   * Returns a line if the cluster was upgraded since, as it then upgrades the restored data too.
+   * Returns an empty string unless the cluster was upgraded after the snapshot. The server then
+   * upgrades the restored data again.
    */
   static String planLine(RestorePlan plan) {
     ServerVersion snapshotVersion = plan.payload().incomingSnapshot().version();

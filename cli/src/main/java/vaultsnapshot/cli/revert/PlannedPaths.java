@@ -13,9 +13,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 
 /**
  * Stores all full paths of a run's plan in {@code planned.json}, so that {@link EarlierRuns} can
- * leave out the runs that have nothing to do with an undo. The run's other files don't serve:
- * {@code revert.txt} lists at most ten paths, {@code paths} needs a backup, and both omit the
- * namespace.
+ * leave out the runs that have nothing to do with an undo. {@code revert.txt} lists only ten paths,
+ * only a run with a backup has a {@code --paths} file, and both files omit the namespace.
  */
 final class PlannedPaths {
   private static final String PATHS_FIELD = "paths";

@@ -65,7 +65,7 @@ public final class RevertRecorder {
 
     record Taken(Path snapshot) implements Backup {}
 
-    /** A pause takes this even with {@code --no-backup}. Restoring it is the last resort. */
+    /** A pause's own backup, taken even with {@code --no-backup}. Restoring it is a last resort. */
     record OfPause(Path snapshot, String restoreAdvice) implements Backup {}
   }
 

@@ -8,7 +8,7 @@ import vaultsnapshot.cli.context.ProgressLine;
 import vaultsnapshot.core.archive.ArchiveContent;
 import vaultsnapshot.recovery.snapshot.unpacked.UnpackedArchive;
 
-/** Shows the progress of the work on an unpacked snapshot: at first, the bytes of each pass. */
+/** Shows the progress of each pass over an unpacked snapshot, as bytes read or entries done. */
 public final class SnapshotProgress {
   private final ProgressLine line;
 

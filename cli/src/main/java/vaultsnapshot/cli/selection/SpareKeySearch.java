@@ -21,7 +21,7 @@ import vaultsnapshot.recovery.snapshot.unseal.SpareKeySource;
 /**
  * Finds the spare keys that a command can use to decrypt a snapshot without KMS.
  *
- * @param givenKey the key from {@code --spare-key}, which replaces those in the S3 bucket
+ * @param givenKey the key from {@code --spare-key}, to use instead of those in the S3 bucket
  */
 record SpareKeySearch(CommandContext context, Optional<SpareKey> givenKey)
     implements SpareKeySource {

@@ -50,7 +50,7 @@ public record TimeConverter(InstantSource clock) implements ITypeConverter<Insta
     }
   }
 
-  /** Parses a date with a time, in whole seconds. Returns nothing for a date alone. */
+  /** Parses a date with a time, in whole seconds. Other text, even a date, gives nothing. */
   public static Optional<Instant> parseDateTime(String text) {
     if (text.length() == DATE_LENGTH) {
       return Optional.empty();

@@ -75,7 +75,7 @@ public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose,
     }
   }
 
-  /** Another seal key is the only finding about which {@code restore} asks. */
+  /** A different seal key is the only warning that {@code restore} asks the user to confirm. */
   private void confirmOtherSealKey(String location, String question)
       throws IOException, InterruptedException {
     if (!context.isInteractive()) {
@@ -100,7 +100,7 @@ public record TrustCheckPrompts(CommandContext context, SnapshotPurpose purpose,
 
   @Override
   public void onSealKeyConfirmed(Seal seal) {
-    // A checked key's name moves to the plan's details, which a command that only reads lacks.
+    // A checked key is named only in the plan's details, and a read-only command has no plan.
     if (purpose != SnapshotPurpose.READ) {
       context.outputState().markKeyChecked(seal.keyId());
     }
