@@ -17,9 +17,9 @@ final class TomlStrings {
     StringBuilder quoted = new StringBuilder("\"");
     for (int i = 0; i < text.length(); i++) {
       char character = text.charAt(i);
-      if (character < ' ') {
+      if (character < ' ' || character == DELETE) {
         quoted.append("\\u%04x".formatted((int) character));
-      } else if (character == '"' || character == '\\' || character == DELETE) {
+      } else if (character == '"' || character == '\\') {
         quoted.append('\\').append(character);
       } else {
         quoted.append(character);
