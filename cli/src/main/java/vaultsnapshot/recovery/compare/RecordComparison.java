@@ -176,6 +176,7 @@ public final class RecordComparison {
     return new RecordComparison(this, new Write(difference, records));
   }
 
+  /** A deleted item's leftovers are always rewritten: the server can delete them at any time. */
   public List<RecordChange> recordChanges(String path, String mountId) {
     Map<String, byte[]> own = liveItem.map(StoredItem::records).orElse(Map.of());
     Set<String> keys = new TreeSet<>(write.records().keySet());
@@ -232,7 +233,7 @@ public final class RecordComparison {
         .anyMatch(key -> !Arrays.equals(current.get(key), write.records().get(key)));
   }
 
-  /** Returns the username or role ID after the write, by which Vault tracks user lockouts. */
+  /** Returns a user's name or an AppRole's role ID after the write. Vault tracks lockouts by it. */
   public Optional<Secret> userLockoutName(Mount mount) {
     StoredItem item =
         revertsCredentials && oldItem.isPresent() ? oldItem.get() : liveItem.orElseThrow();

@@ -208,7 +208,7 @@ enum FileFormat {
         && SNAPSHOT.signature.matcher(content).lookingAt();
   }
 
-  /** Looks past a second gzip layer, which the CLI removes by itself. */
+  /** Detects the format inside any second gzip layer, which the CLI removes by itself. */
   static FileFormat detectInsideDoubleGzip(byte[] firstBytes) {
     return detect(
         OuterGzip.isDoubleGzipped(firstBytes) ? OuterGzip.gunzipHead(firstBytes) : firstBytes);

@@ -64,7 +64,6 @@ final class SnapshotMemberFinder {
       return;
     }
     FormatDiagnosis diagnosis = examiner.examine(content);
-    // Kinds are ordered from least to most likely to yield a snapshot.
     candidateCount += diagnosis.kind().compareTo(Kind.UNRELATED) > 0 ? 1 : 0;
     int comparisonToBest =
         diagnosis.kind().compareTo(bestDiagnosis.map(FormatDiagnosis::kind).orElse(Kind.UNRELATED));

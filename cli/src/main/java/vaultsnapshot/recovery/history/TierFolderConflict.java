@@ -58,7 +58,7 @@ public record TierFolderConflict(List<HistoryFile> sample) {
     return tierFoldersAddDrops ? Optional.of(new TierFolderConflict(sample)) : Optional.empty();
   }
 
-  /** Requires a job that still stores snapshots outside them. An old manual one isn't enough. */
+  /** True if a job still stores snapshots outside the tiers. An old manual one isn't enough. */
   boolean shouldSkipTierFolders() {
     HistoryFile newestSnapshot = sample.getFirst();
     return sample.stream()

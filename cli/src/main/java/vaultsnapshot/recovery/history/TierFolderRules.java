@@ -45,8 +45,8 @@ public final class TierFolderRules {
 
   /**
    * For a snapshot in a tier folder, returns the one that would be selected if there were no tier
-   * folders. It considers only the files that have been read so far. {@link
-   * TierFolderConflict#find} has always read some, across the history's whole period.
+   * folders. It considers only the files that have been read so far, which always include {@link
+   * TierFolderConflict}'s sample.
    */
   Optional<HistoryFile> findRunnerUpOutsideTiers(HistoryFile chosenSnapshot) {
     if (!chosenSnapshot.isInTierFolder()) {

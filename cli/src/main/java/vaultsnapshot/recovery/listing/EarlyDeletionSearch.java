@@ -52,7 +52,6 @@ public record EarlyDeletionSearch(SnapshotCatalog catalog) {
     }
     SnapshotListing listing = catalog.readListing();
     listing.snapshots().forEach(listed -> snapshotsToJudge.remove(listed.name()));
-    // Only the snapshots that have a retention period in the map are judged.
     return EarlyDeletions.selectDeletedEarly(
         deletedSnapshots, listing, readRetentionBySnapshot(snapshotsToJudge, listing));
   }

@@ -59,7 +59,7 @@ public record MetadataReader(SnapshotCatalog catalog) {
     }
   }
 
-  /** Sends an S3 request only if objects of the snapshot's storage class can be archived. */
+  /** Returns empty if readable. Sends a request only if the storage class allows archiving. */
   public Optional<String> findUnreadableReason(ListedSnapshot listed)
       throws BucketException, InterruptedException {
     if (!BucketObject.mayBeArchived(listed.storageClass())) {

@@ -128,7 +128,10 @@ public record SnapshotPageReader(
     }
   }
 
-  /** Checks the newest scheduled snapshot too, because a readable manual one says nothing of it. */
+  /**
+   * Checks the newest snapshot, even if it isn't on this page, and the newest scheduled one: a
+   * readable manual snapshot doesn't show that the scheduled ones can be read.
+   */
   private static Optional<ExplainedException> findFailureOfNewest(
       SnapshotListing listing,
       SnapshotRowReader rowReader,

@@ -57,7 +57,7 @@ final class AliasMerge {
       return owner.aliasNameKey(alias);
     }
 
-    /** An entity can have one alias per auth method, and a group only one in total. */
+    /** Equal keys conflict: an entity can have one alias per auth method, a group one in total. */
     String ownerSlotKey() {
       return owner.id() + (owner.isEntity() ? alias.accessor() : "");
     }
@@ -81,7 +81,7 @@ final class AliasMerge {
     }
   }
 
-  /** Takes the UUIDs of the deleted auth methods that this run recovers. */
+  /** {@code recoveredMountUuids} are the deleted auth methods that this run recovers. */
   AliasMerge(
       IdentityDraft draft,
       UndoSelection selection,
@@ -145,7 +145,7 @@ final class AliasMerge {
     }
   }
 
-  /** The user needs such an alias to log in, because the old one's auth method is gone. */
+  /** An added alias stays if its owner's old one of that name has no auth method to log in with. */
   private boolean replacesAliasOfGoneMethod(OwnedAlias addedAlias) {
     Identity owner = draft.before.get(addedAlias.owner().id()).orElseThrow();
     return owner.aliases().stream()
@@ -254,7 +254,7 @@ final class AliasMerge {
     return isSelected && refsOf(old).noneMatch(selection::excludes);
   }
 
-  /** Only an alias of a local auth method can be recovered without its deleted owner. */
+  /** An alias is recovered with its deleted owner, or on its own if its auth method is local. */
   private boolean isRecoverableWithoutOverwriting(OwnedAlias old) {
     String owner = old.owner().id();
     if (draft.wasDeletedByIncident(owner)) {

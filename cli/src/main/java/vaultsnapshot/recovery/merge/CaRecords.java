@@ -107,7 +107,7 @@ public final class CaRecords {
         .map(id -> settings.parsedKey().storageKey().replaceFirst("s$", "/") + id);
   }
 
-  /** Writing the old record of such an issuer would lift its revocation. */
+  /** Writing the old record of an issuer that has since been revoked would lift the revocation. */
   public static boolean isRevokedSince(StoredItem old, StoredItem now) {
     return isIssuer(old)
         && FieldRules.isSet(now.fields().get("revoked"))

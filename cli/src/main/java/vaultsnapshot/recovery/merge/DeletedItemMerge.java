@@ -62,7 +62,7 @@ final class DeletedItemMerge {
     return wholeItemWrite(item, mount, Optional.of(now), old);
   }
 
-  /** Keeps its settings too: the old ones could grant more to those who hold its credentials. */
+  /** Keeps the successor's settings too: the old ones could grant its credentials more access. */
   private MergeResult keepSuccessor(ItemRef item, StoredItem old, StoredItem now) {
     List<String> differingSettings =
         new ArrayList<>(old.fieldRules().differingFields(old.fields(), now.fields()));
@@ -86,7 +86,7 @@ final class DeletedItemMerge {
   private MergeResult mergeWithReappearedItem(
       ItemRef item, NamespacedMount mount, StoredItem old, StoredItem now) {
     if (old.parsedKey().type().canDetectRecreation()) {
-      return MergeResult.NOTHING; // Its ID proves that it is the original.
+      return MergeResult.NOTHING; // It is certain to be the original.
     }
     if (!isSameExceptCredentials(old, now)) {
       return MergeResult.ofUnreverted(item, MergeSkipReason.CREATED_AGAIN);

@@ -187,8 +187,8 @@ public final class FieldMerge {
     // A password that the incident erased, and that is still empty, is always reverted.
     List<String> erasedPasswords = new ArrayList<>(rules.erasedPasswordFields(before, after));
     erasedPasswords.retainAll(rules.erasedPasswordFields(before, now));
-    // A password is only valid with its username and URL. Either they are reverted together, or the
-    // password stays, and a new password keeps them from being reverted.
+    // A password is only valid with its username and URL. So all are reverted together, and a
+    // changed password that stays keeps the others from being reverted.
     for (FieldRules.AccountFields account : rules.accounts()) {
       List<String> changedFields =
           rules.differingFields(account.fieldsBoundToPassword(), before, after);
@@ -243,7 +243,7 @@ public final class FieldMerge {
     }
   }
 
-  /** An element is either present or absent, so it can't conflict. */
+  /** Merges a list by element. Each is either present or absent, so it can't conflict. */
   private void mergeElements(String field) {
     List<String> beforeIncident = Json.texts(before, field);
     List<String> afterIncident = Json.texts(after, field);

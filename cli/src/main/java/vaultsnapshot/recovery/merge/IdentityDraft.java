@@ -63,7 +63,7 @@ final class IdentityDraft {
     this.now = states.now.identitiesIn(mount.storagePrefix());
   }
 
-  /** Keeps an ID that the store lacks: a group that still lists it has no link to the new one. */
+  /** Skips IDs that the store lacks: a group that still lists one has no link to the new copy. */
   private IdentityStore withRecreatedIds(IdentityStore store) {
     UnaryOperator<String> ids =
         id -> store.get(id).isPresent() ? recreatedIdByOriginalId.getOrDefault(id, id) : id;

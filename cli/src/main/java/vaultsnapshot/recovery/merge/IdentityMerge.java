@@ -41,7 +41,6 @@ public final class IdentityMerge {
     this.mode = mode;
   }
 
-  /** Merges the entities and groups of one {@code identity/} mount. */
   public static MergedIdentities merge(
       ThreeStates states, MountState mount, UndoSelection selection, IdentityMergeOptions options) {
     return merge(states, mount, selection, options, Set.of(), DenyingPolicies.NONE);
@@ -51,7 +50,7 @@ public final class IdentityMerge {
    * Merges the entities and groups, and repeats that until it finds no more exact copies.
    *
    * @param recoveredMountUuids the UUIDs of the deleted auth methods that this run recovers
-   * @param denyingPolicies the policies for which {@link MembershipMerge} keeps an added member
+   * @param denyingPolicies an added member stays in a group that gives it one of these
    */
   static MergedIdentities merge(
       ThreeStates states,

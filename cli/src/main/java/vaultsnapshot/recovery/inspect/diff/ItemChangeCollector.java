@@ -29,7 +29,6 @@ import vaultsnapshot.recovery.snapshot.items.RecordType.RecordFormat;
 final class ItemChangeCollector {
   static final String UNCHANGED_REWRITES = "rewrites";
 
-  /** The fields that list entity or group IDs. */
   private static final Set<String> ID_LIST_FIELDS = Set.of("members", "parent_groups");
 
   /** The number of items in each added or deleted mount, by the mount's storage prefix. */
@@ -99,7 +98,6 @@ final class ItemChangeCollector {
     return items.computeIfAbsent(part.id(), _ -> new DifferingItem(part));
   }
 
-  /** Keeps the record of a KV v2 version's data that differs. */
   void addVersion(ParsedStorageKey parsedKey, Kind kind) {
     versions.put(parsedKey.storageKey(), new Version(parsedKey, kind));
   }
@@ -116,8 +114,7 @@ final class ItemChangeCollector {
    * this once, after all records were added.
    */
   long emitChanges(DiffScope scope, Consumer<ChangedItem> receiver) throws IOException {
-    // Complete the items before describing them. Only the pairing has a fixed place among these
-    // steps: member names can be found only once a recreated group has both of its parts.
+    // Complete the items first. Finding a recreated group's member names needs its parts paired.
     Map<String, String> salts = readSalts();
     pairNamesakes();
     Set<String> reusedMountPaths = findReusedMountPaths();

@@ -40,7 +40,7 @@ final class SecretIdCounts {
     return before.readParts(deletedKey).getFirst().isSecretIdSurelyValidAt(latestTime);
   }
 
-  /** Counts an added or deleted secret ID. Its role sorts before it, and so is already known. */
+  /** Counts an added or deleted secret ID. Its role sorts first, so a change to that is known. */
   void count(ParsedStorageKey parsedKey, boolean wasDestroyed) {
     String prefix = parsedKey.secretIdPrefix();
     boolean hasRoleChanged = prefixesOfChangedRoles.contains(prefix);

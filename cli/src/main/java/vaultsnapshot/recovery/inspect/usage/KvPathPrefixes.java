@@ -51,7 +51,7 @@ final class KvPathPrefixes {
     versionPrefixes = new KvVersionPrefixes(scratchFile);
   }
 
-  /** Takes the namespace's path with a trailing slash, or an empty one for the root namespace. */
+  /** {@code prefix} is the namespace's path with a trailing slash, or empty for the root. */
   void addIfKvEngine(Namespace namespace, Mount mount, String prefix) throws IOException {
     Optional<KvMount> kvMount = KvMount.of(mount, namespace);
     if (kvMount.isPresent() && !mount.isAuthMethod()) {
@@ -123,7 +123,7 @@ final class KvPathPrefixes {
     return prefix;
   }
 
-  /** Uses the hash's first 16 hex digits. The storage key has a slash after the third. */
+  /** Looks up the first 16 hex digits of the hash in the key, which has a slash after the third. */
   private Optional<KvPathPrefix> prefixOfVersion(String key, int hashStart) throws IOException {
     long hash;
     try {
