@@ -26,7 +26,7 @@ final class ItemMerge {
   private final DeletedItemMerge deletedItemMerge;
   private final EditedItemMerge editedItemMerge;
 
-  /** The item IDs of the private keys and default settings that the selected CAs need. */
+  /** The private keys and default settings that selected CAs need, which count as selected. */
   private final Set<String> idsNeededByCas = new HashSet<>();
 
   ItemMerge(ThreeStates states, UndoSelection selection) {

@@ -187,7 +187,7 @@ final class MembershipMerge {
   private boolean imposesDenial(Membership membership) {
     Set<PolicyName> lostPolicies = effectivePoliciesOf(membership.groupId());
     if (!isAddedAndKept(membership.memberId())) {
-      // Ignore denials that an old subgroup has anyway. Staying would only add the parent's grants.
+      // An old subgroup must not keep a new parent's grants for a denial that it has anyway.
       lostPolicies.removeAll(effectivePoliciesOf(membership.memberId()));
     }
     return lostPolicies.stream().anyMatch(isDenyingPolicy);
@@ -215,8 +215,7 @@ final class MembershipMerge {
       reportUnavailableSide(membership, selectedId, oppositeId);
       return;
     }
-    // Without overwriting, existing entities and groups only regain memberships with recovered
-    // ones.
+    // Without overwriting, a membership is restored only if one of its sides is recovered.
     boolean isRequested =
         (isPartOf(membership, selectedId) && draft.options.overwritesExisting())
             || selectionIncludesMemberships(selectedId)

@@ -56,7 +56,7 @@ public record MergeResult(
     return join(results.stream()).withOneEntryPerDeletedNamespace();
   }
 
-  /** Keeps only a deleted namespace's own entry, whose detail is the path that its items are in. */
+  /** Reports a deleted namespace once, by dropping the entries for the items in it. */
   private MergeResult withOneEntryPerDeletedNamespace() {
     Set<FullPath> deletedNamespaces =
         unrevertedChanges.stream()

@@ -50,7 +50,7 @@ public final class MountMerge {
     return MergeResult.join(Stream.concat(Stream.of(moves), recoveries));
   }
 
-  /** Selecting an item also selects its mount if the incident deleted that mount. */
+  /** Selecting an item also selects its mount if the incident deleted it, but not if it moved. */
   private boolean isSelected(MountState old) {
     ItemRef item = refOf(old);
     return selection.selects(item)

@@ -79,7 +79,7 @@ final class SecretMerge {
         || !SecretState.FIELD_RULES.differingFields(old.fields(), after.fields()).isEmpty();
   }
 
-  /** These versions are only reported, because the merge writes back nothing but the old value. */
+  /** Versions before the old value are only reported: the merge writes back just that value. */
   private static List<String> earlierVersionsDestroyed(SecretState old, SecretState after) {
     return after.destroyedVersions().stream()
         .filter(number -> Long.parseLong(number) < old.version())
@@ -114,7 +114,6 @@ final class SecretMerge {
     return states.mode.revertsEarlierRun() && !hasValue(old);
   }
 
-  /** Checks for the two special conflicts first, because they override any write of the value. */
   private MergeResult revertEdit(
       ItemRef item, NamespacedMount engine, SecretState old, SecretState after, SecretState now) {
     FieldMerge.Result result = mergeEditedFields(old, after, now);

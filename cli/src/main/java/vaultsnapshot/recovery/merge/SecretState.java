@@ -40,7 +40,7 @@ public record SecretState(
     List<String> destroyedVersions,
     int versionCount) {
 
-  /** The hash of every value that wasn't read, because there is no other to compare it with. */
+  /** A placeholder for a value that wasn't read, because there is no other to compare it with. */
   public static final Optional<String> UNREAD_HASH = Optional.of("unread");
 
   public static final FieldRules FIELD_RULES =

@@ -34,8 +34,7 @@ final class SettingsMerge {
   }
 
   MergeResult run() {
-    // The special items are all but the tune settings. Each is taken from the earliest state with
-    // it.
+    // Include the items that only exist after the incident: new settings count as an edit.
     Map<String, ItemPart> specialItems = new TreeMap<>(states.after.specialItems());
     specialItems.putAll(states.before.specialItems());
     return MergeResult.join(
@@ -78,7 +77,7 @@ final class SettingsMerge {
         Stream.of(result, MergeResult.ofUnreverted(item, MergeSkipReason.KV_UPGRADED)));
   }
 
-  /** Adds the header that Vault 2.0 adds, so that an upgrade doesn't count as an edit. */
+  /** Vault 2.0 allows the Location header in identity/, which mustn't count as an edit. */
   private static JsonObject tuningOf(NamespacedMount mount) {
     return ItemTable.TUNING
         .fieldRules()

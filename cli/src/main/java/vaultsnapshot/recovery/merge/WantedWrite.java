@@ -14,7 +14,7 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
 /**
  * One write that the merge has decided on. A write holds the state that it expects the item to
  * have, and isn't made if the item has changed by then. An empty expected or wanted state means
- * that the item doesn't exist. A {@code NamespacedMount mount} is in the running cluster.
+ * that the item doesn't exist. A component named {@code mount} is the running cluster's mount.
  */
 public sealed interface WantedWrite {
   ItemRef item();
@@ -161,7 +161,7 @@ public sealed interface WantedWrite {
   /** Rotates a recovered static role, so that the external system accepts its password. */
   record RotatePassword(ItemRef item, NamespacedMount mount, String roleName) implements Repair {}
 
-  /** Cancels the deletions that the incident's {@code delete_version_after} has scheduled. */
+  /** Cancels the incident's {@code delete_version_after} deletions, keyed by KV version. */
   record CancelDeletions(
       ItemRef item, NamespacedMount mount, String secretName, Map<Long, Instant> deletionTimes)
       implements FollowUp {}

@@ -32,7 +32,7 @@ public final class ItemReadBack {
 
   private final List<ExpectedItem> items;
 
-  /** The hashes of what the API returned for items without storage records, by API path. */
+  /** Hashes of what the API returned before the pause for items without records, by API path. */
   private final Map<String, String> responseHashesBeforePause = new ConcurrentHashMap<>();
 
   /**
@@ -66,7 +66,6 @@ public final class ItemReadBack {
     return readBack;
   }
 
-  /** Reads all items through the API, and reports those that weren't recovered. */
   Result verifyAfterRestore(VaultSession session) throws IOException, InterruptedException {
     Map<ExpectedItem, String> problems = new ConcurrentHashMap<>();
     Set<String> unreadPaths = new ConcurrentSkipListSet<>();
@@ -114,7 +113,7 @@ public final class ItemReadBack {
         .map(data -> Sha256.hex(data.toString().getBytes(UTF_8)));
   }
 
-  /** Stops at the first request without a response, because each other could wait just as long. */
+  /** Reads in parallel. Stops once a request gets no response, as the rest could wait as long. */
   private static void readAll(
       VaultSession session,
       List<ExpectedItem> items,

@@ -40,7 +40,7 @@ final class LateWriteCheck implements AutoCloseable {
   private final InFlightRequests inFlightRequests;
   private final WriteCounters counters;
 
-  /** This is volatile, because the HTTP client runs the check on its own thread. */
+  /** Whether the counters are usable. Volatile: the HTTP client runs the check on its thread. */
   private volatile boolean isCounting;
 
   /** Describes the pause's snapshot, which certainly has all writes up to {@code raftIndex}. */

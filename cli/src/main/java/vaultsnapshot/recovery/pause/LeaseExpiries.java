@@ -17,7 +17,7 @@ import vaultsnapshot.recovery.snapshot.leases.Leases;
 
 /** When the tokens and leases of a fresh snapshot expire, unless clients renew them. */
 public final class LeaseExpiries {
-  /** Later expiries aren't tracked, and times are rounded to seconds, to bound memory use. */
+  /** To bound memory use, expiries are tracked only this far ahead, and in whole seconds. */
   private static final Duration HORIZON = Duration.ofHours(2);
 
   /** How long after an expiry the server may write, given rounding and the revocation itself. */

@@ -39,7 +39,7 @@ public record PauseCheck(
   /**
    * Finishes the recovery after the restore: unlocks users, rotates static roles, and makes
    * standbys reload what has changed. It then reads the items back. The standbys are checked last,
-   * for the values that all earlier steps expect.
+   * for the values that the earlier steps wrote.
    */
   public static PauseCheck finishAndVerify(
       VaultSession sessionBeforePause, PausePlan plan, ItemReadBack readBack)
@@ -53,9 +53,8 @@ public record PauseCheck(
       refreshPolicyOnStandbys(DataApi.of(cluster, policy.mount().namespace()), policy)
           .ifPresent(expectedValues::add);
     }
-    // Finishing an item unlocks it, and finishing a mount tunes it. Items come first, because
-    // tuning
-    // can make an OpenBao standby reload everything, and it then keeps any lockouts that it finds.
+    // Unlock users before the mounts are tuned below. Tuning a recovered mount can make an OpenBao
+    // standby reload everything, and the standby then keeps any lockouts that it finds.
     for (PauseItem item : plan.items()) {
       problems.put(item.path(), item.finishRecovery(DataApi.of(cluster, item.mount().namespace())));
       expectedValues.add(ExpectedValue.of(item.mount()));

@@ -95,7 +95,7 @@ public record PauseContent(
         mounts, omittedStorageKeys, movedAsidePaths, allChanges, identityChanges());
   }
 
-  /** The items' changes come last, so that they win. */
+  /** The items' changes come last, to override a dependent change to the same record. */
   List<RecordChange> recordChanges() {
     return Stream.concat(
             dependentChanges.stream(),

@@ -20,7 +20,7 @@ public interface PauseListener {
 
   void onAttemptAborted(PauseActivity activity);
 
-  /** Called repeatedly during each wait, possibly by several threads at once. */
+  /** Reports the downtime so far, repeatedly, and possibly from several threads at once. */
   void onPausedFor(Duration duration);
 
   /**

@@ -21,6 +21,10 @@ import vaultsnapshot.recovery.cluster.WriteCounters;
  * <p>An attempt is aborted if the cluster writes during it. The Raft index shows harmless lease
  * expiries as writes too, while the request counters of {@code sys/metrics} can tell them apart.
  * But those cover only whole intervals, so an attempt that uses them waits for intervals to end.
+ *
+ * @param downloadTime how long the snapshot took to download during planning
+ * @param countersProblem empty if the counters work, or weren't tested as no expiry is expected
+ * @param mayLoseWrites whether the last attempt restores even if that loses clients' writes
  */
 public record PauseSchedule(
     Instant plannedAt,
@@ -102,7 +106,7 @@ public record PauseSchedule(
     return expiries.hasAnyBetween(plannedAt, plannedAt.plus(PLAN_REVIEW_TIME).plus(quietTime()));
   }
 
-  /** The counters might not show the rotations of these static roles either. */
+  /** The snapshot has no rotation time for these static roles, and the counters may miss them. */
   public List<String> pathsWithUnknownRotation() {
     return rotations.stream()
         .filter(each -> each.scheduledAt().isEmpty())
@@ -219,7 +223,7 @@ public record PauseSchedule(
     return transferTime().plusSeconds(2);
   }
 
-  /** Using the counters lengthens the period without rotations by up to two metrics intervals. */
+  /** How long no password may rotate. Using the counters adds up to two metrics intervals. */
   private Duration rotationFreeTime() {
     return plansToUseCounters()
         ? quietTime().plus(MetricsInterval.LENGTH.multipliedBy(2))
@@ -227,7 +231,7 @@ public record PauseSchedule(
   }
 
   private Stream<BusyTime> rotationTimes(Instant now) {
-    // The latest gap starts one length after the limit, and ends another length later.
+    // A gap may start up to its own length after MAX_POSTPONEMENT, so look two lengths ahead.
     Instant end = now.plus(MAX_POSTPONEMENT).plus(rotationFreeTime().multipliedBy(2));
     return rotations.stream().flatMap(rotation -> rotation.busyTimesUntil(end));
   }

@@ -110,7 +110,7 @@ public final class PausedRestore {
     this.localClock = localClock;
   }
 
-  /** Runs the pause once. The pause is always ended, unless no node can be reached. */
+  /** The pause is always ended afterwards, unless no node can be reached. */
   public PauseResult run(Options options) {
     PollingClock serverClock;
     String tokenName;

@@ -101,7 +101,7 @@ public final class RestoredMountCheck {
         .formatted(mount.path(), failure.getMessage());
   }
 
-  /** Makes Vault and the external system agree on the password. Returns any error message. */
+  /** Makes Vault and the external system agree on a static role's password. Returns any error. */
   public static Optional<String> rotatePassword(DataApi api, String mount, String role)
       throws InterruptedException {
     String path = mount + "rotate-role/" + role;

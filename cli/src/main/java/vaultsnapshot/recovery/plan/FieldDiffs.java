@@ -78,7 +78,7 @@ public final class FieldDiffs {
         .toList();
   }
 
-  /** The type matters, because any other field with this name is {@code Sensitive}. */
+  /** Matches a GitHub team's or user's policies. Other fields with this name are sensitive. */
   public static boolean isGitHubPolicies(FieldDiff field) {
     return field instanceof FieldDiff.Value
         && field.name().equals(AuthMethodKind.GITHUB_POLICY_FIELD);

@@ -17,7 +17,7 @@ public enum ItemProblem implements Note.Code {
    * ones in the snapshot, and its value is the number of further paths that aren't listed.
    */
   SIMILAR_PATHS,
-  /** Suggests the snapshot's items whose paths end like an absent one. They are the paths. */
+  /** The snapshot lacks the requested item. The paths are items with the same last segment. */
   SAME_NAME_ELSEWHERE,
   /** The user requested only a part, such as a {@code role-id}. The path is the whole item. */
   PART_OF_ITEM,
@@ -73,7 +73,7 @@ public enum ItemProblem implements Note.Code {
   MOUNT_REPLACED,
   /** The item's mount has moved to another namespace since the snapshot. */
   MOUNT_IN_OTHER_NAMESPACE,
-  /** The mount can't move back, because another has its place. The path is its current one. */
+  /** Another mount has the moved mount's old path. The path is where the moved mount is now. */
   MOUNT_PATH_TAKEN,
   /**
    * An auth method that would be moved aside for the recovered one has roles or users. The note's
@@ -184,7 +184,7 @@ public enum ItemProblem implements Note.Code {
   MAY_STILL_ARRIVE,
   /** Check-and-set refused a write, and the item has a version that the plan didn't see. */
   WRITTEN_MEANWHILE,
-  /** The run couldn't finish the entity or group at the path. The user must delete it and retry. */
+  /** The run left the new entity or group at the path unfinished. Delete it, then retry. */
   DELETE_AND_RETRY,
   /**
    * The user may have to cancel the scheduled deletion of KV versions manually. The note's path is

@@ -63,7 +63,7 @@ public enum MergeSkipReason implements Note.Code {
   DESTROYED_LATER(Kind.CONFLICT),
   /** The transit key was permanently trimmed. The detail is its oldest remaining version. */
   TRIMMED(Kind.CONFLICT),
-  /** Another item or mount now has the item's old name or path. The detail is its path. */
+  /** Another item or mount now has the old name or path. The detail is that other one's path. */
   NAME_TAKEN(Kind.CONFLICT),
   /**
    * An identity alias can't be reverted, because it would conflict with another alias. The details
@@ -78,12 +78,12 @@ public enum MergeSkipReason implements Note.Code {
    */
   LINK_TO_NAMESAKE(Kind.CONFLICT),
 
-  /** A storage record of an unknown type has changed. Only its exact path reverts it. */
+  /** A changed record of an unknown type is reverted only if the user gives its exact path. */
   UNKNOWN_RECORD(Kind.CONFLICT),
 
   /** An audit device is never recovered, because a broken one can block all requests. */
   AUDIT_DEVICE(Kind.IMPOSSIBLE),
-  /** The item was in a deleted namespace, or is one. In that case, the detail is its path. */
+  /** The item was in a deleted namespace, or is one. Only a namespace has a detail: its path. */
   NAMESPACE_DELETED(Kind.IMPOSSIBLE),
   /** A namespace's settings changed, which the user must revert manually. */
   NAMESPACE_CHANGED(Kind.IMPOSSIBLE),

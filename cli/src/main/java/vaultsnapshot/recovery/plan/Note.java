@@ -44,7 +44,6 @@ public record Note(Code code, List<FullPath> paths, List<String> values) {
       return new Note(this, List.copyOf(paths), List.of());
     }
 
-    /** Returns one note with these values, or no note if there are none. */
     default List<Note> noteListIfAny(Collection<?> values) {
       return values.isEmpty() ? List.of() : List.of(noteWithValues(values));
     }

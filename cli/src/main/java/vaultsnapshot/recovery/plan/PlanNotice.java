@@ -13,8 +13,8 @@ public enum PlanNotice implements Note.Code {
    */
   REVERTS_RUN,
   /**
-   * The undo keeps identities, policies, users or roles that an earlier run created, which may gain
-   * access because it changes others. The note's paths are those that it keeps.
+   * The undo changes access, but keeps the identities, policies, users or roles that an earlier run
+   * created, so users may gain access. The paths are the kept items.
    */
   CREATED_ACCESS_MAY_WIDEN,
   /** The server was upgraded between the snapshots. The values are the old and new version. */

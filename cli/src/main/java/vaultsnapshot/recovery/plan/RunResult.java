@@ -20,9 +20,7 @@ public record RunResult(
 
   public enum Status {
     COMPLETE,
-    /**
-     * The command finished, but some items failed or don't work, or the cluster needs attention.
-     */
+    /** The run finished, but some items failed or don't work, or the cluster needs attention. */
     PARTIAL,
     /** The user has declined the plan, so nothing was written. */
     CANCELLED,

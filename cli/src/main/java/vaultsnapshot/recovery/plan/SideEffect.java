@@ -87,9 +87,7 @@ public enum SideEffect implements Note.Code {
   DESTROYS_KEY,
   /** The OIDC key that replaces the current one is overdue, so Vault rotates it within a minute. */
   OVERDUE_KEY,
-  /**
-   * The current transit key is renamed to make room for the snapshot's. The path is its new one.
-   */
+  /** The current transit key is renamed to the note's path, to make room for the snapshot's. */
   RENAMES_KEY,
   /** The write adds the key versions that only the snapshot has. */
   ADDS_KEY_VERSIONS,
@@ -145,7 +143,7 @@ public enum SideEffect implements Note.Code {
   WITHOUT_ITEMS,
   /** The recovered mount replaces an empty one at its path. The value is the empty one's type. */
   REPLACES_EMPTY_MOUNT,
-  /** The current mount is moved to make room for the recovered one. The path is its new one. */
+  /** The current mount is moved to make room for the recovered one. The path is where it goes. */
   MOVES_MOUNT_ASIDE,
   /** Lists what moves away with that mount. The note's values are relative to the mount. */
   MOVES_ITEMS_ASIDE,
