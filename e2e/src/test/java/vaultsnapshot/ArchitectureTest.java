@@ -310,12 +310,12 @@ final class ArchitectureTest {
     // AWS and the JDK have no codes for these errors. Failures only looks for a full stop.
     assertThat(comparing)
         .containsExactlyInAnyOrder(
+            "AwsSettingsError",
             "BackupStack",
             "ConnectionErrorMapper",
             "FailureReporter",
             "Failures",
             "LiveSecret",
-            "MissingAwsCredentials",
             "RestoredMountCheck",
             "S3ErrorHints",
             "S3ErrorMapper",

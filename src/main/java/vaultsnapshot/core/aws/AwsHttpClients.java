@@ -26,7 +26,7 @@ public final class AwsHttpClients {
   static Apache5HttpClient.Builder builder(Map<String, String> variables) {
     Environment environment = new Environment(variables, new InputProblems());
     ProxySettings httpProxy = ProxySettings.read(environment, "HTTP_PROXY");
-    ProxySettings httpsProxy = ProxySettings.read(environment);
+    ProxySettings httpsProxy = ProxySettings.read(environment, "HTTPS_PROXY");
     if (httpsProxy.proxy().isEmpty()) {
       httpsProxy = httpProxy;
     }

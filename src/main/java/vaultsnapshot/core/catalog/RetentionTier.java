@@ -29,15 +29,11 @@ public enum RetentionTier {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /**
-   * Returns whether a value of the retention tag names a tier, which marks the object for
-   * expiration.
-   */
+  /** A retention tag with the name of any tier marks the object for expiration. */
   public static boolean isExpiryTagValue(String value) {
     return Stream.of(values()).anyMatch(tier -> tier.tagValue().equals(value));
   }
 
-  /** Returns how many days to keep the snapshots of this tier. */
   public int daysToKeep(RetentionDays days) {
     return switch (this) {
       case HOURLY -> days.hourly();
@@ -48,10 +44,7 @@ public enum RetentionTier {
     };
   }
 
-  /**
-   * Returns the first day of the week or month that contains {@code day}, for the weekly and
-   * monthly tiers. For other tiers, returns the day itself.
-   */
+  /** Returns the first day of the calendar week or month, or for other tiers, the day itself. */
   LocalDate firstDayOfPeriod(LocalDate day) {
     return switch (this) {
       case WEEKLY -> day.with(TemporalAdjusters.previousOrSame(DayOfWeek.MONDAY));

@@ -14,10 +14,7 @@ import vaultsnapshot.core.s3.BucketObject;
 
 /** Finds out whether several clusters store their snapshots under the same S3 prefix. */
 public record SharedPrefixCheck(SnapshotCatalog catalog) {
-  /**
-   * How many of the newest snapshots to check: about two days of hourly snapshots. Each costs one
-   * S3 request.
-   */
+  /** About two days of hourly snapshots. Checking each costs one S3 request. */
   private static final int MAX_SNAPSHOTS_CHECKED = 50;
 
   /**
@@ -29,7 +26,6 @@ public record SharedPrefixCheck(SnapshotCatalog catalog) {
   /** The fewest snapshots that can show two clusters alternating. They are checked at any age. */
   private static final int MIN_SNAPSHOTS_CHECKED = 4;
 
-  /** Reads a snapshot's metadata. */
   @FunctionalInterface
   public interface Lookup {
     Optional<BucketObject> find(SnapshotName name) throws BucketException, InterruptedException;

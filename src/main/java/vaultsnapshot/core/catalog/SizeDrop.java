@@ -23,9 +23,7 @@ public final class SizeDrop {
   /** How many snapshots in a row are searched for one that the function took. */
   private static final int MAX_SNAPSHOTS_SEARCHED = 20;
 
-  /**
-   * A little less than an hour, because the events of an hourly schedule aren't exactly punctual.
-   */
+  /** Slightly less, because the events of an hourly schedule aren't exactly punctual. */
   private static final Duration ABOUT_AN_HOUR = Duration.ofMinutes(58);
 
   private final Receipt receipt;
@@ -68,18 +66,18 @@ public final class SizeDrop {
       return Set.of();
     }
     SnapshotName newSnapshot = parsedName.get();
-    Optional<SnapshotName> previousSnapshot = receipt.previousKey().flatMap(catalog::parseName);
-    if (previousSnapshot.isEmpty()) {
+    Optional<SnapshotName> previous = receipt.previousKey().flatMap(catalog::parseName);
+    if (previous.isEmpty()) {
       // The backup's own listing may have failed.
-      previousSnapshot = listSnapshotsBefore(newSnapshot).stream().findFirst();
+      previous = listSnapshotsBefore(newSnapshot).stream().findFirst();
     }
     Set<SnapshotName> baselines = new LinkedHashSet<>();
-    if (previousSnapshot.isPresent()) {
-      baselines.add(previousSnapshot.get());
-      if (!isFromFunction(previousSnapshot.get())) {
-        findFunctionSnapshotBefore(previousSnapshot.get()).ifPresent(baselines::add);
+    if (previous.isPresent()) {
+      baselines.add(previous.get());
+      if (!isFromFunction(previous.get())) {
+        findFunctionSnapshotBefore(previous.get()).ifPresent(baselines::add);
       }
-      findSnapshotAnHourBefore(newSnapshot, previousSnapshot.get()).ifPresent(baselines::add);
+      findSnapshotAnHourBefore(newSnapshot, previous.get()).ifPresent(baselines::add);
     }
     return baselines;
   }
@@ -104,10 +102,10 @@ public final class SizeDrop {
    * newSnapshot}.
    */
   private Optional<SnapshotName> findSnapshotAnHourBefore(
-      SnapshotName newSnapshot, SnapshotName previousSnapshot) throws InterruptedException {
+      SnapshotName newSnapshot, SnapshotName previous) throws InterruptedException {
     Instant anHourEarlier = newSnapshot.scheduledAt().minus(ABOUT_AN_HOUR);
     Predicate<SnapshotName> isRecent = name -> name.scheduledAt().isAfter(anHourEarlier);
-    if (newSnapshot.isManual() || !isRecent.test(previousSnapshot)) {
+    if (newSnapshot.isManual() || !isRecent.test(previous)) {
       return Optional.empty();
     }
     List<SnapshotName> scheduledSnapshots =
@@ -148,23 +146,19 @@ public final class SizeDrop {
     }
   }
 
-  private Optional<Long> readDropPercentSince(SnapshotName previousSnapshot)
-      throws InterruptedException {
+  private Optional<Long> readDropPercentSince(SnapshotName previous) throws InterruptedException {
     try {
-      Optional<Receipt> previousReceipt = catalog.findReceipt(previousSnapshot);
+      Optional<Receipt> previousReceipt = catalog.findReceipt(previous);
       return previousReceipt.isPresent()
           ? previousReceipt.map(receipt::sizeDropPercent)
-          : catalog
-              .find(previousSnapshot)
-              .map(BucketObject::sizeBytes)
-              .map(receipt::sizeDropPercent);
+          : catalog.find(previous).map(BucketObject::sizeBytes).map(receipt::sizeDropPercent);
     } catch (IOException failure) {
       log.warn(
           "No size drop reported: the previous receipt can't be read",
           failure,
           explanation(
               "Skipped the check for a sudden drop in snapshot size, because the previous backup's receipt (.json metadata file) can't be read."),
-          field("receipt", previousSnapshot.receiptKey()));
+          field("receipt", previous.receiptKey()));
       return Optional.empty();
     }
   }

@@ -50,15 +50,11 @@ public final class SnapshotExpiry {
     return days;
   }
 
-  /** Returns the retention period of a listed snapshot. */
   public RetentionPeriod periodOf(SnapshotName name) {
     return Objects.requireNonNull(periods.get(name));
   }
 
-  /**
-   * Returns the snapshots whose retention period has expired by this time, most recently expired
-   * first.
-   */
+  /** Returns the retention periods that have ended by this time, most recently ended first. */
   public List<RetentionPeriod> periodsExpiredBy(Instant time) {
     return periods.values().stream()
         .filter(period -> !period.end().isAfter(time))

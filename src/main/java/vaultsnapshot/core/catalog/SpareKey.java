@@ -51,11 +51,7 @@ public record SpareKey(
   private static final String BASE64_REGEX = "[A-Za-z0-9+/]+={0,2}";
   private static final String SHA256_REGEX = "[0-9a-f]{64}";
 
-  /**
-   * Parses the text of a spare key file.
-   *
-   * @param name the file's path or S3 key, for the error message
-   */
+  /** Parses a spare key file. Errors show {@code name}, which is the file's path or S3 key. */
   public static SpareKey fromJson(String name, String text) throws ExplainedException {
     JsonObject json = Json.parseObject(text).orElseGet(JsonObject::new);
     Optional<Long> version = Json.wholeNumber(json, VERSION_FIELD);
@@ -89,8 +85,7 @@ public record SpareKey(
     }
 
     /**
-     * Returns a base64 field. Accepts only the canonical encoding, because otherwise a changed
-     * character could decode to the same bytes and go unnoticed.
+     * Requires the canonical encoding, or else a changed character could decode to the same bytes.
      */
     String requireBase64(String field) throws ExplainedException {
       String value = requireText(field, BASE64_REGEX);
@@ -101,10 +96,7 @@ public record SpareKey(
       return value;
     }
 
-    /**
-     * Returns only the file's name, because the JSON of a file passed by mistake can contain
-     * secrets.
-     */
+    /** Omits the JSON, because a file that was passed by mistake can contain secrets. */
     @Override
     public String toString() {
       return name;

@@ -8,15 +8,9 @@ import vaultsnapshot.core.archive.Sha256;
 import vaultsnapshot.core.s3.Bucket;
 import vaultsnapshot.core.s3.BucketException;
 
-/**
- * The spare keys under a cluster's S3 prefix. They never expire, because old snapshots need old
- * spare keys.
- */
+/** A cluster's spare keys in S3. They never expire, because old snapshots need old spare keys. */
 public record SpareKeyStore(Bucket bucket) {
-  /**
-   * Returns the S3 prefix of the spare keys. The IAM policies in template.yaml prevent both Lambda
-   * functions from writing under it.
-   */
+  /** The IAM policies in template.yaml prevent both Lambda functions from writing here. */
   public String prefix() {
     return bucket.settings().keyPrefix() + "spare-keys/";
   }
@@ -28,7 +22,6 @@ public record SpareKeyStore(Bucket bucket) {
         .toList();
   }
 
-  /** Returns the content of the spare key file with this S3 key, or nothing if it doesn't exist. */
   public Optional<String> readText(String key) throws BucketException, InterruptedException {
     return bucket.readText(key, SpareKey.MAX_BYTES);
   }

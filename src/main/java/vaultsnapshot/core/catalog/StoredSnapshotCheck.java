@@ -90,9 +90,9 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
     }
     problems.addAll(receiptProblems);
     receipt.ifPresent(expected -> problems.addAll(differences(objectVersion, expected)));
-    content.ifPresent(verifiedContent -> {
-      problems.addAll(differences(objectVersion, verifiedContent));
-      receipt.ifPresent(expected -> problems.addAll(differences(expected, verifiedContent)));
+    content.ifPresent(verified -> {
+      problems.addAll(differences(objectVersion, verified));
+      receipt.ifPresent(expected -> problems.addAll(differences(expected, verified)));
     });
     Optional<String> oldPrefix = receipt.flatMap(expected -> oldPrefix(objectVersion, expected));
     // Another prefix always causes one problem, so everything else matches.
@@ -112,23 +112,23 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
   }
 
   /** Returns the prefix of the receipt's S3 key, if the object's key differs only in its prefix. */
-  private static Optional<String> oldPrefix(BucketObject bucketObject, Receipt receipt) {
+  private static Optional<String> oldPrefix(BucketObject object, Receipt receipt) {
     String keyInReceipt = receipt.object().key();
     int slash = keyInReceipt.lastIndexOf('/');
     return slash >= 0
-            && !keyInReceipt.equals(bucketObject.key())
-            && bucketObject.key().endsWith(keyInReceipt.substring(slash))
+            && !keyInReceipt.equals(object.key())
+            && object.key().endsWith(keyInReceipt.substring(slash))
         ? Optional.of(keyInReceipt.substring(0, slash + 1))
         : Optional.empty();
   }
 
   /** Reads the receipt, and adds a problem if it is missing or describes another object. */
   public Optional<Receipt> checkReceipt(
-      SnapshotName name, BucketObject bucketObject, List<String> problems)
+      SnapshotName name, BucketObject object, List<String> problems)
       throws IOException, InterruptedException {
     ReceiptLookup lookup = lookUpReceipt(name);
     problems.addAll(lookup.problems());
-    lookup.receipt().ifPresent(receipt -> problems.addAll(differences(bucketObject, receipt)));
+    lookup.receipt().ifPresent(receipt -> problems.addAll(differences(object, receipt)));
     return lookup.receipt();
   }
 
@@ -147,24 +147,23 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
     }
   }
 
-  /** Returns the differences between a receipt and the object that it should describe. */
-  private static List<String> differences(BucketObject bucketObject, Receipt receipt) {
+  private static List<String> differences(BucketObject object, Receipt receipt) {
     List<String> differences = new ArrayList<>();
     Receipt.StoredObject expected = receipt.object();
-    addIfDifferent(differences, "key", expected.key(), bucketObject.key());
-    addIfDifferent(differences, "size", expected.sizeBytes(), bucketObject.sizeBytes());
-    bucketObject
+    addIfDifferent(differences, "key", expected.key(), object.key());
+    addIfDifferent(differences, "size", expected.sizeBytes(), object.sizeBytes());
+    object
         .crc32c()
         .ifPresent(crc32c -> addIfDifferent(differences, "CRC32C", expected.crc32c(), crc32c));
-    bucketObject
+    object
         .clusterId()
         .ifPresent(id ->
             addIfDifferent(differences, "cluster ID", receipt.cluster().id().orElse("none"), id));
     return differences;
   }
 
-  private static List<String> differences(BucketObject bucketObject, VerifiedSnapshot content) {
-    return bucketObject.crc32c().stream()
+  private static List<String> differences(BucketObject object, VerifiedSnapshot content) {
+    return object.crc32c().stream()
         .filter(crc32c -> !crc32c.equals(content.crc32c()))
         .map(crc32c -> "The CRC32C is " + content.crc32c() + ", but S3 reports " + crc32c)
         .toList();

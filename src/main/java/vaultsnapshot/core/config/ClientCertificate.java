@@ -4,11 +4,7 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/**
- * The certificate that the client presents during the TLS handshake.
- *
- * @param chain the certificate, followed by its issuers if the PEM text contains them
- */
+/** A TLS client certificate. In {@code chain}, its issuers follow it if the PEM text has them. */
 public record ClientCertificate(List<X509Certificate> chain, PrivateKey key) {
 
   @Override

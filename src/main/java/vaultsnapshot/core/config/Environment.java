@@ -10,10 +10,7 @@ import vaultsnapshot.core.errors.InputProblems;
  */
 public record Environment(Map<String, String> variables, InputProblems problems) {
 
-  /**
-   * Returns a variable's value without surrounding whitespace, or empty if the variable is unset or
-   * blank.
-   */
+  /** Returns a variable's stripped value, or empty if the variable is unset or blank. */
   public Optional<String> text(String name) {
     return Optional.ofNullable(variables.get(name))
         .map(String::strip)

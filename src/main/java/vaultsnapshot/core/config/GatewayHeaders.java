@@ -26,10 +26,7 @@ public record GatewayHeaders(Map<String, Secret> valuesByName) {
       Pattern.compile(
           "(?i)X-Vault-.*|Host|Connection|Expect|Content-Length|(Accept|Transfer)-Encoding");
 
-  /**
-   * The minimum length of a header value that is redacted in error messages. Redacting a shorter
-   * value, such as "1", would make messages unreadable.
-   */
+  /** Redacting a shorter header value, such as "1", would make error messages unreadable. */
   private static final int MIN_SECRET_LENGTH = 4;
 
   private static final Pattern TOKEN_IN_VALUE = Pattern.compile("[^\\s;,=\"]{12,}");
@@ -76,10 +73,7 @@ public record GatewayHeaders(Map<String, Secret> valuesByName) {
     return valuesByName.isEmpty();
   }
 
-  /**
-   * Returns the strings to redact from messages: each header value, and the token in a value like
-   * "Bearer TOKEN".
-   */
+  /** Returns what to redact from messages: each header value, and the TOKEN in "Bearer TOKEN". */
   public List<Secret> secrets() {
     return valuesByName.values().stream()
         .map(Secret::value)

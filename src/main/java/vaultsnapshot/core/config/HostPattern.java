@@ -20,10 +20,7 @@ public record HostPattern(String host, boolean hasWildcard, Optional<Integer> po
       Pattern.compile(
           "(\\*\\.)?([a-z0-9](?:[a-z0-9._-]*[a-z0-9])?|\\[[0-9a-f:.]+])(?::(\\d{1,5}))?");
 
-  /**
-   * Parses a pattern. If {@code text} isn't valid, adds a problem about the setting named {@code
-   * settingName}, and returns empty.
-   */
+  /** If {@code text} isn't a valid pattern, adds a problem and returns empty. */
   public static Optional<HostPattern> read(
       String settingName, String text, InputProblems problems) {
     Matcher matcher = SYNTAX.matcher(text.toLowerCase(Locale.ROOT));
@@ -41,7 +38,6 @@ public record HostPattern(String host, boolean hasWildcard, Optional<Integer> po
     return Optional.empty();
   }
 
-  /** Returns whether the host and port of {@code address} match. */
   public boolean matches(URI address) {
     return (port.isEmpty() || address.getRawAuthority().endsWith(":" + port.get()))
         && matchesHost(VaultAddressParser.host(address));

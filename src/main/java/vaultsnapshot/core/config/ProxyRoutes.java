@@ -15,12 +15,6 @@ public final class ProxyRoutes extends DefaultRoutePlanner {
   private final ProxySettings httpsProxy;
   private final ProxySettings httpProxy;
 
-  /**
-   * Creates a route planner with separate proxy settings for each URL scheme.
-   *
-   * @param httpsProxy the proxy settings for https addresses
-   * @param httpProxy the proxy settings for http addresses
-   */
   public ProxyRoutes(ProxySettings httpsProxy, ProxySettings httpProxy) {
     super(null);
     this.httpsProxy = httpsProxy;
@@ -37,7 +31,6 @@ public final class ProxyRoutes extends DefaultRoutePlanner {
     return settings.proxyFor(URI.create(target.toURI())).map(ProxyRoutes::toHttpHost).orElse(null);
   }
 
-  /** Returns a provider of the proxies' credentials. */
   public static CredentialsProvider credentialsProvider(ProxySettings... proxies) {
     BasicCredentialsProvider provider = new BasicCredentialsProvider();
     for (ProxySettings settings : proxies) {

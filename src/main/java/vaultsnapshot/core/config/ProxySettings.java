@@ -33,14 +33,7 @@ public record ProxySettings(
   private static final List<String> VAULT_PROXY_VARIABLES =
       List.of("VAULT_PROXY_ADDR", "VAULT_HTTP_PROXY");
 
-  /**
-   * Reads the HTTP proxy in {@code HTTPS_PROXY}. Use the result only if {@code
-   * environment.problems()} is empty.
-   */
-  public static ProxySettings read(Environment environment) {
-    return read(environment, "HTTPS_PROXY");
-  }
-
+  /** Use the result only if {@code environment.problems()} is empty. */
   public static ProxySettings read(Environment environment, String variable) {
     return read(environment, variable, /* allowsSocks= */ false);
   }
@@ -110,9 +103,7 @@ public record ProxySettings(
     return NONE;
   }
 
-  /**
-   * Returns whether a proxy variable's value names a SOCKS5 proxy. Go treats both schemes alike.
-   */
+  /** Accepts socks5 and socks5h, because Go treats both schemes alike. */
   public static boolean isSocksUrl(String url) {
     return url.matches("(?i)socks5h?://.*");
   }

@@ -4,10 +4,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * How many days to keep hourly, daily, weekly and monthly snapshots: the template's parameter
- * {@code RetentionDays}.
- */
+/** How many days to keep each tier's snapshots: the template's parameter RetentionDays. */
 public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
   /**
    * The retention that applies while the configured retention is unknown. Scheduled snapshots then
@@ -15,16 +12,12 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
    */
   public static final RetentionDays FOREVER = new RetentionDays(99_999, 99_999, 99_999, 99_999);
 
-  /**
-   * The environment variable with the four periods. It is set for the Lambda functions, but not for
-   * the CLI.
-   */
+  /** This variable is set for the Lambda functions, but not for the CLI. */
   private static final String VARIABLE = "RETENTION_DAYS";
 
   private static final String VALUE_DESCRIPTION =
       "the number of days to keep hourly, daily, weekly and monthly snapshots, such as 2,14,60,400";
 
-  /** Adds a problem if {@code RETENTION_DAYS} is unset. */
   public static void reportIfUnset(Environment environment) {
     environment.textOrReportMissing(VARIABLE, VALUE_DESCRIPTION);
   }
@@ -38,10 +31,7 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
     return days;
   }
 
-  /**
-   * Parses the hourly, daily, weekly and monthly periods from a text such as "2,14,60,400". Returns
-   * empty for any other format.
-   */
+  /** Parses the four periods from a text such as "2,14,60,400". Returns empty if it is invalid. */
   public static Optional<RetentionDays> parse(String text) {
     if (!text.matches("[1-9][0-9]{0,4}(,[1-9][0-9]{0,4}){3}")) {
       return Optional.empty();
@@ -50,10 +40,6 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
     return Optional.of(new RetentionDays(days[0], days[1], days[2], days[3]));
   }
 
-  /**
-   * Combines this retention with {@code other}, taking the longer of the two hourly periods, of the
-   * two daily periods, and so on.
-   */
   public RetentionDays maxPerTier(RetentionDays other) {
     return new RetentionDays(
         Math.max(hourly, other.hourly),
@@ -62,7 +48,6 @@ public record RetentionDays(int hourly, int daily, int weekly, int monthly) {
         Math.max(monthly, other.monthly));
   }
 
-  /** Combines this retention with {@code other}, taking the shorter period of each tier. */
   public RetentionDays minPerTier(RetentionDays other) {
     return new RetentionDays(
         Math.min(hourly, other.hourly),

@@ -11,10 +11,7 @@ public final class SamLocal {
     return environment.text("AWS_SAM_LOCAL").isPresent();
   }
 
-  /**
-   * Adds a hint about env.json if a local run has invalid settings. Call this after reading all
-   * settings.
-   */
+  /** Call this after reading all settings, so that their problems are known. */
   public static void addEnvFileHintIfInvalid(Environment environment) {
     if (isLocalRun(environment) && !environment.problems().messages().isEmpty()) {
       environment

@@ -1,10 +1,6 @@
 package vaultsnapshot.core.config;
 
-/**
- * A secret value. {@code toString} hides it, so that it can't appear in logs and messages.
- *
- * @param value the plaintext, which must never be logged or printed
- */
+/** A value that must never be logged or printed. {@code toString} hides it. */
 public record Secret(String value) {
   @Override
   public String toString() {

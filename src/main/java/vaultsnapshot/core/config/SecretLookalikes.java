@@ -21,10 +21,7 @@ public final class SecretLookalikes {
   private static final Pattern TOKEN =
       Pattern.compile("(?<!\\w)(?:hv)?[sbr]\\.[\\w.-]{24,}+|hv[sbr]\\.[\\w.-]{20,}+");
 
-  /**
-   * Matches a key in hexadecimal. Unseal, recovery and seal keys have 32 or 33 bytes, and are
-   * written in hexadecimal or Base64.
-   */
+  /** Unseal, recovery and seal keys have 32 or 33 bytes, and are written in hex or Base64. */
   private static final Pattern HEX_KEY = Pattern.compile("\\p{XDigit}{64,}+");
 
   private static final Pattern BASE64_KEY = Pattern.compile("[A-Za-z0-9+/]{43,}+=*+");
@@ -68,7 +65,6 @@ public final class SecretLookalikes {
     return text.matches("hv[sbr]\\.[\\w-]{20,}");
   }
 
-  /** Returns the parts of a text that look like a Vault token or a key. */
   public static List<String> findTokensAndKeys(String value) {
     Stream<String> base64Keys =
         findMatches(BASE64_KEY, value)

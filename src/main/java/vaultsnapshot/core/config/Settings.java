@@ -20,7 +20,10 @@ public record Settings(
 
   /** Reads the settings. Use the result only if {@code environment.problems()} is empty. */
   public static Settings read(Environment environment) {
-    return read(environment, VaultAddressParser.read(environment), ProxySettings.read(environment));
+    return read(
+        environment,
+        VaultAddressParser.read(environment),
+        ProxySettings.read(environment, "HTTPS_PROXY"));
   }
 
   /** Reads the settings for a backup that the CLI takes, which supports more proxies. */

@@ -34,10 +34,7 @@ public record StorageSettings(
   private static final String BUCKET_VARIABLE = "SNAPSHOT_BUCKET";
   private static final String CLUSTER_VARIABLE = "CLUSTER_NAME";
 
-  /**
-   * Creates settings for the CLI, which doesn't know the stack's KMS key, administrators or
-   * retention.
-   */
+  /** For the CLI, which doesn't know the stack's KMS key, administrators or retention. */
   public StorageSettings(String bucket, String cluster, boolean usesPathStyle) {
     this(
         bucket,
@@ -53,7 +50,6 @@ public record StorageSettings(
     return CLUSTER_NAME_PATTERN.matcher(name).matches();
   }
 
-  /** Returns whether {@code text} is a valid label for a manual snapshot. */
   public static boolean isValidLabel(String text) {
     return text.matches("[a-z0-9][a-z0-9-]{0,62}");
   }
@@ -65,10 +61,7 @@ public record StorageSettings(
     return settings;
   }
 
-  /**
-   * Reads the settings as {@link #read} does, but doesn't require {@code CLUSTER_NAME}. This is for
-   * commands that write nothing to the bucket.
-   */
+  /** Doesn't require {@code CLUSTER_NAME}, for commands that write nothing to the bucket. */
   public static StorageSettings readWithOptionalCluster(Environment environment) {
     String bucket = environment.textOrReportMissing(BUCKET_VARIABLE, "the name of the S3 bucket");
     if (!bucket.isEmpty() && !bucket.matches("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]")) {
@@ -102,15 +95,11 @@ public record StorageSettings(
         Optional.empty());
   }
 
-  /**
-   * Returns the prefix of this cluster's S3 keys, such as {@code production/}. It doesn't include
-   * {@code parentPrefix}.
-   */
+  /** Returns the cluster's prefix, such as {@code production/}, without {@code parentPrefix}. */
   public String keyPrefix() {
     return cluster.isEmpty() ? "" : cluster + "/";
   }
 
-  /** Returns the {@code s3://} address of an object. */
   public String s3Url(String key) {
     return "s3://" + bucket + "/" + fullKey(key);
   }

@@ -18,17 +18,11 @@ public final class VaultAddressParser {
   private static final String VARIABLE = "VAULT_ADDR";
   private static final String EXAMPLE = "an address such as https://vault.example.com:8200";
 
-  /**
-   * Matches a host and an optional port. {@link URI#getHost} isn't used, because it doesn't support
-   * host names with an underscore.
-   */
+  /** Replaces {@link URI#getHost}, which doesn't support host names with an underscore. */
   private static final Pattern HOST_AND_PORT =
       Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[A-Za-z0-9._-]+)(?::(\\d{0,5}))?");
 
-  /**
-   * Matches localhost and the loopback IP addresses. Host names aren't resolved, because a DNS
-   * server must not decide which host counts as local.
-   */
+  /** Host names aren't resolved, because a DNS server must not decide which host is local. */
   private static final Pattern LOOPBACK =
       Pattern.compile("localhost|127\\.\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}|\\[::1]|\\[0:0:0:0:0:0:0:1]");
 
@@ -38,10 +32,7 @@ public final class VaultAddressParser {
    */
   private static final Pattern VALID_PATH = Pattern.compile("(?:/(?!\\.\\.?(?:/|$))[\\w.~-]++)*+");
 
-  /**
-   * Matches Vault's own UI and API paths, which are rejected in an address. Users copy them by
-   * mistake from a browser or a curl command.
-   */
+  /** Users copy these paths into an address by mistake, from a browser or a curl command. */
   private static final Pattern VAULT_UI_OR_API_PATH = Pattern.compile("/v1|/(ui|v1/sys)(/.*)?");
 
   private VaultAddressParser() {}
@@ -105,7 +96,6 @@ public final class VaultAddressParser {
     return address.getRawAuthority().replaceFirst(":\\d*$", "");
   }
 
-  /** Returns whether the address's host is localhost or a loopback IP address. */
   public static boolean isLoopback(URI address) {
     return LOOPBACK.matcher(host(address).toLowerCase(Locale.ROOT)).matches();
   }
@@ -124,7 +114,6 @@ public final class VaultAddressParser {
     }
   }
 
-  /** Reports why an address can't be used. */
   public static final class UnusableAddressException extends Exception {
     UnusableAddressException(String reason) {
       super(reason);

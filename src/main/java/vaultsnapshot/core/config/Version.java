@@ -8,10 +8,7 @@ import java.util.Objects;
 
 /** The version of this program. */
 public final class Version {
-  /**
-   * The version in {@code parent/pom.xml}, which Maven copies into the classpath resource {@code
-   * version}.
-   */
+  /** Maven copies it from {@code parent/pom.xml} into the classpath resource {@code version}. */
   public static final String NUMBER = read();
 
   private Version() {}

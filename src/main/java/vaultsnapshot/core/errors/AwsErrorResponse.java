@@ -5,17 +5,11 @@ import java.util.function.Function;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
-/**
- * Gives null-safe access to the error response of an AWS service. The SDK's exception returns null
- * for each part that the response lacks.
- */
+/** Wraps an AWS error response, because the SDK returns null for each part that is missing. */
 public record AwsErrorResponse(AwsServiceException error) {
   private static final String REQUEST_ID_PREFIX = "request id ";
 
-  /**
-   * A regular expression for the request ID in the text from {@link #describe}. Callers use it to
-   * remove the ID, which differs for every request.
-   */
+  /** Lets callers remove the request ID, which always differs, from {@link #describe}'s text. */
   public static final String REQUEST_ID_PATTERN = REQUEST_ID_PREFIX + "[^);, ]*";
 
   /**

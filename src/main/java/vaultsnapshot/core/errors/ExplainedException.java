@@ -28,10 +28,7 @@ public class ExplainedException extends IOException {
     this.canRetry = canRetry;
   }
 
-  /**
-   * Shortens an overlong message by cutting out its middle. The end is kept, because it says what
-   * to do.
-   */
+  /** Cuts out the middle of an overlong message, because its end says what to do. */
   private static String shorten(String message) {
     return message.length() <= MAX_LENGTH
         ? message

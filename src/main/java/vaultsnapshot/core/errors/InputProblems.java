@@ -17,12 +17,7 @@ public final class InputProblems {
     this(Map.of());
   }
 
-  /**
-   * Creates an empty list of problems that reports some settings under another name.
-   *
-   * @param displayNames a map from a setting's usual name to the name that messages show, such as
-   *     VAULT_ADDR to BAO_ADDR if the user set the latter
-   */
+  /** Messages show some settings by another name, such as BAO_ADDR for VAULT_ADDR. */
   public InputProblems(Map<String, String> displayNames) {
     this.displayNames = Map.copyOf(displayNames);
   }
@@ -43,35 +38,27 @@ public final class InputProblems {
     return displayNames.getOrDefault(subject, subject);
   }
 
-  /**
-   * Joins the first ten texts, and appends how many were left out, as in "a, b, ... (and 7 more)".
-   */
+  /** Appends how many texts were left out, as in "a, b, ... (and 7 more)". */
   public static String joinFirstTen(Collection<String> texts, String separator) {
     String shownTexts = texts.stream().limit(MAX_SHOWN).collect(Collectors.joining(separator));
     int omittedCount = texts.size() - MAX_SHOWN;
     return omittedCount <= 0 ? shownTexts : "%s (and %d more)".formatted(shownTexts, omittedCount);
   }
 
-  /** Returns a copy, to which you can add more problems. */
   public InputProblems copy() {
     InputProblems copy = new InputProblems(displayNames);
     copy.messages.addAll(messages);
     return copy;
   }
 
-  /** Returns all problems in the order in which they were found. */
   public List<String> messages() {
     return List.copyOf(messages);
   }
 
-  /**
-   * Throws an exception with all problems, if there are any.
-   *
-   * @param source the name of the input, such as "settings", with which the message begins
-   */
-  public void throwIfAny(String source) throws InvalidInputException {
+  /** Throws all problems, in a message that begins with {@code heading} and a colon. */
+  public void throwIfAny(String heading) throws InvalidInputException {
     if (!messages.isEmpty()) {
-      throw new InvalidInputException(source, messages);
+      throw new InvalidInputException(heading, messages);
     }
   }
 }

@@ -10,14 +10,9 @@ import java.util.List;
 public final class InvalidInputException extends ExplainedException {
   private final List<String> problems;
 
-  /**
-   * Creates an exception whose message lists the problems.
-   *
-   * @param source the name of the input, such as "settings", with which the message begins
-   * @param problems one sentence for each problem, such as "VAULT_ADDR isn't set"
-   */
-  public InvalidInputException(String source, List<String> problems) {
-    super(source + ": " + InputProblems.joinFirstTen(stripPeriodsExceptLast(problems), ". "));
+  /** Takes one sentence for each problem, and a heading such as "Configuration error". */
+  public InvalidInputException(String heading, List<String> problems) {
+    super(heading + ": " + InputProblems.joinFirstTen(stripPeriodsExceptLast(problems), ". "));
     this.problems = List.copyOf(problems);
   }
 
@@ -30,20 +25,16 @@ public final class InvalidInputException extends ExplainedException {
     return sentences;
   }
 
-  public InvalidInputException(String source, String problem) {
-    this(source, List.of(problem));
+  public InvalidInputException(String heading, String problem) {
+    this(heading, List.of(problem));
   }
 
-  /**
-   * Creates an exception for one problem. The sentence is the whole message, so it must say which
-   * input is invalid.
-   */
+  /** The sentence is the whole message, so it must say which input is invalid. */
   public InvalidInputException(String sentence) {
     super(sentence);
     this.problems = List.of(sentence);
   }
 
-  /** Returns one sentence for each problem. */
   public List<String> problems() {
     return problems;
   }

@@ -14,9 +14,7 @@ import vaultsnapshot.core.text.Json;
 /**
  * Parses the JSON of a Lambda event into AWS's {@code ScheduledEvent}. That class silently drops
  * unknown top-level keys, so this parser first moves the function's own keys into {@code detail},
- * and rejects unknown keys.
- *
- * <p>Without this, a misspelled key would start an ordinary backup.
+ * and rejects unknown keys. Without this, a misspelled key would start an ordinary backup.
  *
  * @param detailKeys the keys of the event's detail object, such as "action", which are also
  *     accepted at the top level
@@ -123,10 +121,7 @@ record EventParser(
         });
   }
 
-  /**
-   * Adds a problem if the event has unknown top-level keys. Such keys are misspelled, or show that
-   * another AWS service sent the event.
-   */
+  /** Unknown top-level keys are misspelled, or show that another AWS service sent the event. */
   private void checkKeys(Set<String> keys) {
     List<String> unknownKeys =
         keys.stream()

@@ -23,16 +23,10 @@ public final class EventReader {
   private static final String LABEL_KEY = "label";
   private static final String ACTION_KEY = "action";
 
-  /**
-   * An obsolete key of the event's detail object, which is accepted and ignored. An early version
-   * required it to back up a rebuilt cluster.
-   */
+  /** An early version required this key to back up a rebuilt cluster. It is now ignored. */
   private static final String OBSOLETE_KEY = "acceptRebuild";
 
-  /**
-   * How far in the future an event's time may be. The clocks of EventBridge and of this machine can
-   * differ.
-   */
+  /** An event's time may be this far ahead, because EventBridge's clock can differ from ours. */
   public static final Duration FUTURE_TOLERANCE = Duration.ofMinutes(5);
 
   /**
@@ -62,8 +56,6 @@ public final class EventReader {
    * <p>An event with a time and no label requests a scheduled snapshot, unless a pipeline such as
    * Step Functions or Terraform sent it. Any other event requests a manual snapshot. If the event
    * has no time, or is more than a day old, the snapshot is named after the current time.
-   *
-   * @param requestId the Lambda request ID
    */
   public static BackupRequest readBackupRequest(
       String event, String requestId, Instant now, InputProblems problems) {
@@ -92,12 +84,19 @@ public final class EventReader {
           "detail.action",
           "is \"check\", so the event's \"detail\" object can't have other fields. Remove the other fields");
     }
-    Optional<Instant> time = parseTime(now);
+    Optional<Instant> time =
+        Optional.ofNullable(event.getTime()).map(given -> Instant.ofEpochMilli(given.getMillis()));
+    if (time.isPresent() && time.get().isAfter(now.plus(FUTURE_TOLERANCE))) {
+      problems.add(
+          "time",
+          "is %s, which is in the future. Remove 'time' from the event to take a backup now"
+              .formatted(time.get()));
+    }
+
     Optional<String> label = parseLabel();
     boolean needsDefaultLabel =
         action == Action.BACKUP && (time.isEmpty() || isFromPipeline) && label.isEmpty();
-    Optional<Instant> oldTime =
-        time.filter(givenValue -> givenValue.isBefore(now.minus(MAX_EVENT_AGE)));
+    Optional<Instant> oldTime = time.filter(given -> given.isBefore(now.minus(MAX_EVENT_AGE)));
     return new BackupRequest(
         action,
         (oldTime.isPresent() ? now : time.orElse(now)).truncatedTo(ChronoUnit.SECONDS),
@@ -119,34 +118,14 @@ public final class EventReader {
     }
   }
 
-  private Optional<Instant> parseTime(Instant now) {
-    Optional<Instant> time =
-        Optional.ofNullable(event.getTime())
-            .map(givenValue -> Instant.ofEpochMilli(givenValue.getMillis()));
-    time.filter(givenValue -> givenValue.isAfter(now.plus(FUTURE_TOLERANCE)))
-        .ifPresent(givenValue ->
-            problems.add(
-                "time",
-                "is "
-                    + givenValue
-                    + ", which is in the future. Remove 'time' from the event to take a backup now"));
-    return time;
-  }
-
   private String parseAction(String defaultAction, String otherAction) {
     Object action = detailValue(ACTION_KEY).orElse(defaultAction);
     if (!action.equals(defaultAction) && !action.equals(otherAction)) {
       boolean isForAudit = action.equals("audit") || action.equals("age");
+      String hint = isForAudit ? ", or send this event to AuditFunction" : "";
       problems.add(
           "detail.action",
-          "is '"
-              + action
-              + "'. Use \""
-              + defaultAction
-              + "\" or \""
-              + otherAction
-              + '"'
-              + (isForAudit ? ", or send this event to AuditFunction" : ""));
+          "is '%s'. Use \"%s\" or \"%s\"%s".formatted(action, defaultAction, otherAction, hint));
     }
     return action.toString();
   }

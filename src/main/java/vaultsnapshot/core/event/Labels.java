@@ -5,10 +5,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import vaultsnapshot.core.config.StorageSettings;
 
-/**
- * Converts the label that a user gives a manual snapshot to the form that appears in the snapshot's
- * S3 key.
- */
+/** Converts the label that a user gives a manual snapshot to its form in the S3 key. */
 public final class Labels {
   public static final String FORMAT_ADVICE =
       "Use 1 to 63 letters, digits, dots, dashes and underscores, starting with a letter or digit. Labels that resemble a Vault token (hvs.XXXX) are rejected, to avoid exposing a secret";

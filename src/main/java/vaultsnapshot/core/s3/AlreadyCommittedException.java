@@ -2,10 +2,7 @@ package vaultsnapshot.core.s3;
 
 import vaultsnapshot.core.config.StorageSettings;
 
-/**
- * Thrown if another run, or an earlier attempt of this run, has already stored a snapshot under the
- * same S3 key.
- */
+/** Another run, or an earlier attempt of this run, has already stored a snapshot under the key. */
 public final class AlreadyCommittedException extends BucketException {
   private final BucketObject existing;
 

@@ -15,24 +15,20 @@ import software.amazon.awssdk.services.s3.model.PublicAccessBlockConfiguration;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryptionByDefault;
 
-/**
- * Reads a {@link Bucket}'s versioning, public access block, lifecycle rules, policy and encryption.
- */
+/** Reads a bucket's versioning, public access block, lifecycle rules, policy and encryption. */
 public record BucketConfiguration(Bucket bucket) {
-  /** Returns whether S3 keeps old versions of objects. */
   public boolean isVersioned() throws BucketException, InterruptedException {
     GetBucketVersioningRequest request =
-        GetBucketVersioningRequest.builder().bucket(bucket.settings().bucket()).build();
+        GetBucketVersioningRequest.builder().bucket(bucket.name()).build();
     return bucket
         .sendIgnoringMissing(request, bucket.s3()::getBucketVersioning)
         .filter(response -> response.status() == BucketVersioningStatus.ENABLED)
         .isPresent();
   }
 
-  /** Returns whether the bucket blocks all four kinds of public access. */
   public boolean isPublicAccessBlocked() throws BucketException, InterruptedException {
     GetPublicAccessBlockRequest request =
-        GetPublicAccessBlockRequest.builder().bucket(bucket.settings().bucket()).build();
+        GetPublicAccessBlockRequest.builder().bucket(bucket.name()).build();
     return bucket
         .sendIgnoringMissing(request, bucket.s3()::getPublicAccessBlock)
         .map(GetPublicAccessBlockResponse::publicAccessBlockConfiguration)
@@ -52,7 +48,7 @@ public record BucketConfiguration(Bucket bucket) {
   /** Returns all lifecycle rules, including disabled ones. */
   public List<LifecycleRule> readLifecycleRules() throws BucketException, InterruptedException {
     GetBucketLifecycleConfigurationRequest request =
-        GetBucketLifecycleConfigurationRequest.builder().bucket(bucket.settings().bucket()).build();
+        GetBucketLifecycleConfigurationRequest.builder().bucket(bucket.name()).build();
     return bucket
         .sendIgnoringMissing(request, bucket.s3()::getBucketLifecycleConfiguration)
         .stream()
@@ -63,8 +59,7 @@ public record BucketConfiguration(Bucket bucket) {
 
   /** Returns the bucket policy as JSON, if there is one. */
   public Optional<String> readPolicy() throws BucketException, InterruptedException {
-    GetBucketPolicyRequest request =
-        GetBucketPolicyRequest.builder().bucket(bucket.settings().bucket()).build();
+    GetBucketPolicyRequest request = GetBucketPolicyRequest.builder().bucket(bucket.name()).build();
     return bucket
         .sendIgnoringMissing(request, bucket.s3()::getBucketPolicy)
         .map(GetBucketPolicyResponse::policy);
@@ -84,7 +79,7 @@ public record BucketConfiguration(Bucket bucket) {
               .build());
     }
     GetBucketEncryptionRequest request =
-        GetBucketEncryptionRequest.builder().bucket(bucket.settings().bucket()).build();
+        GetBucketEncryptionRequest.builder().bucket(bucket.name()).build();
     try {
       return bucket.sendIgnoringMissing(request, bucket.s3()::getBucketEncryption).stream()
           .flatMap(response -> response.serverSideEncryptionConfiguration().rules().stream())

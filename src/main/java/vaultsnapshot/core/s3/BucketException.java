@@ -58,10 +58,7 @@ public class BucketException extends ExplainedException {
     return getCause() instanceof AwsServiceException error ? error.statusCode() : 0;
   }
 
-  /**
-   * Returns whether the request failed with 501, which means that an S3-compatible store doesn't
-   * implement the feature.
-   */
+  /** An S3-compatible store responds with 501 if it doesn't implement a feature. */
   public boolean isUnsupported() {
     return status() == 501;
   }

@@ -37,9 +37,7 @@ public record BucketObject(
     Availability availability,
     Optional<String> replicationStatus,
     Optional<Instant> storedAt) {
-  /**
-   * The archive storage classes, whose objects can be read only after an S3 RestoreObject request.
-   */
+  /** Objects of these classes can be read only after an S3 RestoreObject request. */
   public static final Set<String> ARCHIVE_STORAGE_CLASSES = Set.of("GLACIER", "DEEP_ARCHIVE");
 
   private static final String INTELLIGENT_TIERING = "INTELLIGENT_TIERING";
@@ -47,16 +45,10 @@ public record BucketObject(
   /** The default storage class, which S3 leaves out of its responses. */
   public static final String STANDARD_STORAGE_CLASS = "STANDARD";
 
-  /**
-   * The metadata key for the ID of the backup run that stored the snapshot. In Lambda, that is the
-   * request ID.
-   */
+  /** The metadata key for the ID of the backup run, which in Lambda is the request ID. */
   public static final String RUN_ID_KEY = "run-id";
 
-  /**
-   * The metadata key for the Vault {@code cluster_id} of the cluster that the snapshot was taken
-   * from.
-   */
+  /** The metadata key for the {@code cluster_id} of the Vault cluster that was backed up. */
   public static final String CLUSTER_ID_KEY = "cluster-id";
 
   /**
@@ -84,8 +76,7 @@ public record BucketObject(
         Bucket.parseVersionId(head.versionId()),
         head.eTag(),
         head.contentLength(),
-        // After another tool's multipart upload, S3 may have only a checksum of the parts'
-        // checksums.
+        // After another tool's multipart upload, S3 may only have a checksum of part checksums.
         Optional.ofNullable(head.checksumCRC32C())
             .filter(_ -> head.checksumType() != ChecksumType.COMPOSITE),
         head.metadata(),
@@ -145,18 +136,12 @@ public record BucketObject(
         .formatted(bucket, Printable.shellWord(settings.fullKey(key)), request);
   }
 
-  /**
-   * Returns the ID of the backup run that stored the snapshot, or empty if another tool stored the
-   * snapshot.
-   */
+  /** Returns the backup run's ID, or empty if another tool stored the snapshot. */
   public Optional<String> runId() {
     return Optional.ofNullable(metadata.get(RUN_ID_KEY));
   }
 
-  /**
-   * Returns Vault's cluster ID from the snapshot's metadata, or empty if another tool stored the
-   * snapshot.
-   */
+  /** Returns Vault's cluster ID, or empty if another tool stored the snapshot. */
   public Optional<String> clusterId() {
     return Optional.ofNullable(metadata.get(CLUSTER_ID_KEY));
   }

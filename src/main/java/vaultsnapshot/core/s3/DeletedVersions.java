@@ -20,15 +20,12 @@ import software.amazon.awssdk.services.s3.model.ObjectVersion;
 
 /** Reads the noncurrent versions that deleted and overwritten objects leave in a {@link Bucket}. */
 public record DeletedVersions(Bucket bucket) {
-  /**
-   * Lists this cluster's deleted and overwritten objects whose original (oldest) S3 version still
-   * exists.
-   */
+  /** Lists this cluster's deleted and overwritten objects whose oldest version still exists. */
   public List<DeletedObject> list() throws BucketException, InterruptedException {
     ListObjectVersionsRequest.Builder request =
         ListObjectVersionsRequest.builder()
             .encodingType(bucket.encodingFor(bucket.settings().keyPrefix()))
-            .bucket(bucket.settings().bucket())
+            .bucket(bucket.name())
             .prefix(bucket.settings().fullKey(bucket.settings().keyPrefix()));
     Map<String, List<ObjectVersion>> versions = new TreeMap<>();
     Map<String, List<Instant>> markerTimes = new HashMap<>();
@@ -89,18 +86,11 @@ public record DeletedVersions(Bucket bucket) {
                 time));
   }
 
-  /**
-   * Returns the metadata of a deleted object's original S3 version, or empty if S3 has permanently
-   * removed that version since it was listed.
-   */
+  /** Returns empty if S3 has permanently removed the original version since it was listed. */
   public Optional<BucketObject> headOriginal(DeletedObject deleted)
       throws BucketException, InterruptedException {
     HeadObjectRequest request =
-        HeadObjectRequest.builder()
-            .bucket(bucket.settings().bucket())
-            .key(bucket.settings().fullKey(deleted.key()))
-            .versionId(deleted.versionId())
-            .build();
+        bucket.headObjectRequest(deleted.key()).versionId(deleted.versionId()).build();
     Optional<HeadObjectResponse> head =
         bucket.sendIgnoringMissing(request, bucket.s3()::headObject);
     return head.isEmpty()

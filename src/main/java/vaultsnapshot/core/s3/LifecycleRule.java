@@ -90,18 +90,12 @@ public record LifecycleRule(
     return Optional.ofNullable(rule.prefix());
   }
 
-  /**
-   * Returns whether the rule's prefix matches at least some of the S3 keys that begin with {@code
-   * keyPrefix}.
-   */
+  /** Returns whether the rule's prefix matches some of the S3 keys under {@code keyPrefix}. */
   public boolean overlapsPrefix(String keyPrefix) {
     return keyPrefix.startsWith(prefix) || prefix.startsWith(keyPrefix);
   }
 
-  /**
-   * Returns whether the rule applies to every object under the S3 prefix {@code keyPrefix},
-   * provided that the object has the rule's tags.
-   */
+  /** Returns whether the rule applies to every object under the prefix that has the rule's tags. */
   public boolean coversPrefix(String keyPrefix) {
     return keyPrefix.startsWith(prefix) && !filtersBySize;
   }

@@ -24,10 +24,7 @@ import vaultsnapshot.core.stream.Crc32c;
 
 /** The requests for the multipart uploads in a {@link Bucket}. */
 public record MultipartUploads(Bucket bucket) {
-  /**
-   * The base timeout of each attempt to upload a part. One second is added for each MiB of the
-   * part.
-   */
+  /** An attempt to upload a part may take this long, plus one second for each MiB. */
   private static final Duration MIN_PART_TIMEOUT = Duration.ofSeconds(60);
 
   private static final int MIB = 1 << 20;
@@ -36,7 +33,7 @@ public record MultipartUploads(Bucket bucket) {
       throws BucketException, InterruptedException {
     CreateMultipartUploadRequest request =
         CreateMultipartUploadRequest.builder()
-            .bucket(bucket.settings().bucket())
+            .bucket(bucket.name())
             .key(bucket.settings().fullKey(key))
             .contentType("application/gzip")
             .metadata(metadata)
@@ -67,7 +64,7 @@ public record MultipartUploads(Bucket bucket) {
             () -> new ByteArrayInputStream(buffer, 0, length), length, "application/octet-stream");
     UploadPartRequest request =
         UploadPartRequest.builder()
-            .bucket(bucket.settings().bucket())
+            .bucket(bucket.name())
             .key(bucket.settings().fullKey(key))
             .uploadId(uploadId)
             .partNumber(partNumber)
@@ -102,7 +99,7 @@ public record MultipartUploads(Bucket bucket) {
       throws BucketException, InterruptedException {
     CompleteMultipartUploadRequest request =
         CompleteMultipartUploadRequest.builder()
-            .bucket(bucket.settings().bucket())
+            .bucket(bucket.name())
             .key(bucket.settings().fullKey(key))
             .uploadId(uploadId)
             .multipartUpload(upload -> upload.parts(parts))
@@ -114,14 +111,11 @@ public record MultipartUploads(Bucket bucket) {
     return bucket.send(request, bucket.s3()::completeMultipartUpload);
   }
 
-  /**
-   * Aborts a multipart upload, which deletes its parts. Don't call this if a request to complete
-   * the upload may have succeeded.
-   */
+  /** Deletes the parts. Don't call this if a request to complete the upload may have succeeded. */
   void abort(String key, String uploadId) throws BucketException, InterruptedException {
     AbortMultipartUploadRequest request =
         AbortMultipartUploadRequest.builder()
-            .bucket(bucket.settings().bucket())
+            .bucket(bucket.name())
             .key(bucket.settings().fullKey(key))
             .uploadId(uploadId)
             .build();
@@ -133,7 +127,7 @@ public record MultipartUploads(Bucket bucket) {
     ListMultipartUploadsRequest.Builder request =
         ListMultipartUploadsRequest.builder()
             .encodingType(bucket.encodingFor(bucket.settings().keyPrefix()))
-            .bucket(bucket.settings().bucket())
+            .bucket(bucket.name())
             .prefix(bucket.settings().fullKey(bucket.settings().keyPrefix()));
     List<MultipartUpload> uploads = new ArrayList<>();
     PaginationGuard pagination = new PaginationGuard(bucket.settings());

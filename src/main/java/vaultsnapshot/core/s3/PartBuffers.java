@@ -14,9 +14,7 @@ import java.util.concurrent.Semaphore;
 public final class PartBuffers {
   private static final int MIB = 1 << 20;
 
-  /**
-   * The number of buffers. One buffer is being filled while the others are uploaded in parallel.
-   */
+  /** One buffer is being filled while the others are uploaded in parallel. */
   private static final int BUFFER_COUNT = 4;
 
   private final int bufferSizeBytes;

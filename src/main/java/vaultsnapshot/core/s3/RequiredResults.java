@@ -1,8 +1,6 @@
 package vaultsnapshot.core.s3;
 
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.core.SdkResponse;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
@@ -26,10 +24,7 @@ import software.amazon.awssdk.services.s3.model.PutObjectResponse;
  * <p>Don't require a request ID or a checksum, because some S3-compatible stores omit them.
  */
 final class RequiredResults implements ExecutionInterceptor {
-  /**
-   * Reports that a response had status 200, but lacked the operation's result, such as an ETag or
-   * an upload ID.
-   */
+  /** Lets {@link S3ErrorMapper} recognize this failure once the retries are over. */
   static final class MissingResultException extends Exception {
     MissingResultException(String resultName) {
       super("the response had status 200, but no " + resultName);
@@ -39,31 +34,25 @@ final class RequiredResults implements ExecutionInterceptor {
   @Override
   public void afterUnmarshalling(
       Context.AfterUnmarshalling context, ExecutionAttributes attributes) {
-    Optional<String> missingName = missingResultName(context.response());
-    if (missingName.isPresent()) {
-      MissingResultException cause = new MissingResultException(missingName.get());
-      throw RetryableException.create(cause.getMessage(), cause);
+    switch (context.response()) {
+      case CompleteMultipartUploadResponse commit -> require(isSet(commit.eTag()), "ETag");
+      case PutObjectResponse put -> require(isSet(put.eTag()), "ETag");
+      case HeadObjectResponse head -> require(isSet(head.eTag()), "ETag");
+      case CreateMultipartUploadResponse upload -> require(isSet(upload.uploadId()), "upload ID");
+      case GetObjectTaggingResponse tags -> require(tags.hasTagSet(), "TagSet");
+      case ListObjectsV2Response page ->
+          require(isSet(page.name()) || page.hasContents(), "listing");
+      case ListObjectVersionsResponse page ->
+          require(isSet(page.name()) || page.hasVersions(), "listing");
+      default -> {}
     }
   }
 
-  private static Optional<String> missingResultName(SdkResponse response) {
-    return switch (response) {
-      case CompleteMultipartUploadResponse commit -> nameIfMissing(isSet(commit.eTag()), "ETag");
-      case PutObjectResponse put -> nameIfMissing(isSet(put.eTag()), "ETag");
-      case HeadObjectResponse head -> nameIfMissing(isSet(head.eTag()), "ETag");
-      case CreateMultipartUploadResponse upload ->
-          nameIfMissing(isSet(upload.uploadId()), "upload ID");
-      case GetObjectTaggingResponse tags -> nameIfMissing(tags.hasTagSet(), "TagSet");
-      case ListObjectsV2Response page ->
-          nameIfMissing(isSet(page.name()) || page.hasContents(), "listing");
-      case ListObjectVersionsResponse page ->
-          nameIfMissing(isSet(page.name()) || page.hasVersions(), "listing");
-      default -> Optional.empty();
-    };
-  }
-
-  private static Optional<String> nameIfMissing(boolean isPresent, String resultName) {
-    return isPresent ? Optional.empty() : Optional.of(resultName);
+  private static void require(boolean isPresent, String resultName) {
+    if (!isPresent) {
+      MissingResultException cause = new MissingResultException(resultName);
+      throw RetryableException.create(cause.getMessage(), cause);
+    }
   }
 
   private static boolean isSet(@Nullable String value) {

@@ -14,10 +14,7 @@ import vaultsnapshot.core.config.StorageSettings;
 public final class S3Clients {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-  /**
-   * The maximum wait for the next bytes from S3. A slow CompleteMultipartUpload doesn't exceed it,
-   * because S3 sends whitespace while it works.
-   */
+  /** A slow CompleteMultipartUpload doesn't exceed this, because S3 sends whitespace meanwhile. */
   private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(30);
 
   private static final int MAX_ATTEMPTS = 4;

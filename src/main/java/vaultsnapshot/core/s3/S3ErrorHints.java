@@ -48,11 +48,10 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
     if (rejectsCredentials(response)) {
       return "The AWS credentials are expired or wrong. On the command line, renew them. In Lambda, check the function's role";
     }
+    String bucketSetting = "SNAPSHOT_BUCKET ('" + settings.bucket() + "')";
     return switch (code) {
-      case "NoSuchBucket" ->
-          "The bucket doesn't exist. Create it, or correct " + describeBucketSetting();
-      case "InvalidBucketName" ->
-          "The bucket's name is invalid. Correct " + describeBucketSetting();
+      case "NoSuchBucket" -> "The bucket doesn't exist. Create it, or correct " + bucketSetting;
+      case "InvalidBucketName" -> "The bucket's name is invalid. Correct " + bucketSetting;
       case "PermanentRedirect",
           "AuthorizationHeaderMalformed",
           "IllegalLocationConstraintException",
@@ -113,14 +112,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
         .contains(response.codeOrStatus());
   }
 
-  private String describeBucketSetting() {
-    return "SNAPSHOT_BUCKET ('" + settings.bucket() + "')";
-  }
-
-  /**
-   * Returns a hint that a proxy may have sent the error, if the error has no request ID. Every
-   * response from S3 itself has one.
-   */
+  /** Every response from S3 itself has a request ID. */
   private static String proxyHint(AwsServiceException error) {
     return error.requestId() == null
         ? ". The response has no S3 request ID, so it may have come from a proxy. Check HTTPS_PROXY and NO_PROXY too"
@@ -153,8 +145,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
   }
 
   private String policyChangeAdvice(Matcher denial) {
-    // Use the IAM action from S3's message, because it can differ from the operation's usual
-    // action.
+    // Use the IAM action from S3's message, which can differ from the operation's usual one.
     String action = denial.group("action");
     String permission = action + " on " + resourceArnFor(action);
     boolean isExplicitDeny = denial.group("denying") != null;
@@ -190,9 +181,6 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
     };
   }
 
-  /**
-   * Returns the resource ARN on which an IAM policy must allow {@code action}, for use in a hint.
-   */
   private String resourceArnFor(String action) {
     if (operation.readsBucketSettings()) {
       return bucketArn();

@@ -15,9 +15,7 @@ import vaultsnapshot.core.errors.AwsSettingsError;
 import vaultsnapshot.core.errors.Failures;
 import vaultsnapshot.core.s3.RequiredResults.MissingResultException;
 
-/**
- * Turns a failed S3 request into an exception whose message says what failed, why, and what to do.
- */
+/** Turns a failed S3 request into an exception that says what failed, why, and what to do. */
 public record S3ErrorMapper(
     StorageSettings settings, Region region, S3Operation operation, String key) {
   private static final String NETWORK_ADVICE =
@@ -79,8 +77,7 @@ public record S3ErrorMapper(
 
   private boolean isRetryable(AwsServiceException error, String code) {
     if (operation == S3Operation.GET && error.statusCode() == 412) {
-      // A 412 means that the object was replaced, so that its ETag no longer matches. A retry would
-      // fail in the same way.
+      // The object was replaced, so its ETag wouldn't match in a retry either.
       return false;
     }
     return (error.statusCode() >= 500 && error.statusCode() != 501)

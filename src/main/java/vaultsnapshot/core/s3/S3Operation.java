@@ -48,10 +48,7 @@ public enum S3Operation {
     return iamAction;
   }
 
-  /**
-   * Returns whether the operation reads bucket settings. Its IAM action must then be allowed on the
-   * bucket itself, not on objects.
-   */
+  /** If true, the IAM action must be allowed on the bucket itself, not on objects. */
   boolean readsBucketSettings() {
     return EnumSet.range(GET_VERSIONING, GET_POLICY).contains(this);
   }

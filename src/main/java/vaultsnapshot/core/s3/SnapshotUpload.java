@@ -26,18 +26,17 @@ import vaultsnapshot.core.tasks.Task;
  * the stream without a commit aborts the upload.
  */
 public final class SnapshotUpload extends OutputStream {
-  /**
-   * The timeout for aborting the multipart upload. It is independent of the run's deadline, so that
-   * the parts are deleted even after that deadline.
-   */
+  /** Independent of the run's deadline, so that the parts are deleted even after that deadline. */
   private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(5);
 
+  /** The most time that is reserved for looking the object up after a failed commit. */
   private static final Duration MAX_LOOKUP_TIME = Duration.ofSeconds(15);
 
   private final Bucket bucket;
   private final String key;
   private final Map<String, String> metadata;
-  private final CreateMultipartUploadResponse createResponse;
+  private final String uploadId;
+  private final Optional<String> kmsKeyArn;
   private final PartBuffers buffers;
   private final ExecutorService executor =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("part-", 1).factory());
@@ -52,11 +51,8 @@ public final class SnapshotUpload extends OutputStream {
   private boolean canAbort = true;
 
   /**
-   * Starts a multipart upload.
-   *
-   * @param bucket the S3 bucket. After its deadline, no more parts are sent
-   * @param metadata the user-defined metadata, which must contain {@value BucketObject#RUN_ID_KEY}.
-   *     S3 accepts up to 2 KB of ASCII
+   * Starts a multipart upload, which sends no parts after the bucket's deadline. The metadata must
+   * contain {@value BucketObject#RUN_ID_KEY}. S3 accepts up to 2 KB of it, in ASCII.
    */
   public SnapshotUpload(
       Bucket bucket, String key, Map<String, String> metadata, PartBuffers buffers)
@@ -65,12 +61,14 @@ public final class SnapshotUpload extends OutputStream {
     this.key = key;
     this.metadata = Map.copyOf(metadata);
     this.buffers = buffers;
-    this.createResponse = bucket.uploads().create(key, metadata);
+    CreateMultipartUploadResponse response = bucket.uploads().create(key, metadata);
+    this.uploadId = response.uploadId();
+    this.kmsKeyArn = Optional.ofNullable(response.ssekmsKeyId());
   }
 
   /** Returns the ARN of the KMS key that encrypts the snapshot, if there is one. */
   public Optional<String> kmsKeyArn() {
-    return Optional.ofNullable(createResponse.ssekmsKeyId());
+    return kmsKeyArn;
   }
 
   @Override
@@ -127,9 +125,9 @@ public final class SnapshotUpload extends OutputStream {
           bucket
               .withDeadline(deadline.minus(lookupTime(deadline)))
               .uploads()
-              .complete(key, createResponse.uploadId(), completedParts, sizeBytes, crc32c);
+              .complete(key, uploadId, completedParts, sizeBytes, crc32c);
       return new BucketObject(
-          bucket.settings().bucket(),
+          bucket.name(),
           key,
           Bucket.parseVersionId(response.versionId()),
           response.eTag(),
@@ -156,12 +154,7 @@ public final class SnapshotUpload extends OutputStream {
     try {
       bucket
           .uploads()
-          .complete(
-              key,
-              createResponse.uploadId(),
-              List.of(missingPart),
-              0,
-              missingPart.checksumCRC32C());
+          .complete(key, uploadId, List.of(missingPart), 0, missingPart.checksumCRC32C());
     } catch (BucketException refused) {
       // An error about the missing part is expected, but differs between object stores. So fail
       // only if there was no response, or the request was denied or isn't supported.
@@ -182,19 +175,15 @@ public final class SnapshotUpload extends OutputStream {
       throw new UnclearCommitException(failure, lookupFailure);
     }
     if (storedObject.isEmpty() && failure.getCause() instanceof SdkClientException) {
-      // The object doesn't exist yet, but S3 didn't respond to the commit, and may still complete
-      // it.
+      // S3 didn't respond to the commit, and may still complete it.
       throw new UnclearCommitException(failure);
     }
-    Optional<BucketObject> matchingObject =
-        storedObject.filter(object ->
-            object.sizeBytes() == sizeBytes
-                && object.crc32c().equals(Optional.of(crc32c))
-                && object
-                    .runId()
-                    .equals(Optional.ofNullable(metadata.get(BucketObject.RUN_ID_KEY))));
-    if (matchingObject.isPresent()) {
-      return matchingObject.get();
+    Optional<String> runId = Optional.ofNullable(metadata.get(BucketObject.RUN_ID_KEY));
+    if (storedObject.isPresent()
+        && storedObject.get().sizeBytes() == sizeBytes
+        && storedObject.get().crc32c().equals(Optional.of(crc32c))
+        && storedObject.get().runId().equals(runId)) {
+      return storedObject.get();
     }
     // The lookup shows that this upload stored nothing, so it is safe to abort the upload.
     canAbort = true;
@@ -203,10 +192,6 @@ public final class SnapshotUpload extends OutputStream {
         : failure;
   }
 
-  /**
-   * Returns how much time to reserve for looking up the object after a failed commit: half of the
-   * remaining time, but at most {@code MAX_LOOKUP_TIME}.
-   */
   private static Duration lookupTime(Instant deadline) {
     Duration halfRemaining = Duration.between(Instant.now(), deadline).dividedBy(2);
     return halfRemaining.compareTo(MAX_LOOKUP_TIME) < 0 ? halfRemaining : MAX_LOOKUP_TIME;
@@ -230,10 +215,7 @@ public final class SnapshotUpload extends OutputStream {
   private void abort() throws IOException {
     boolean wasInterrupted = Thread.interrupted();
     try {
-      bucket
-          .withDeadline(Instant.now().plus(ABORT_TIMEOUT))
-          .uploads()
-          .abort(key, createResponse.uploadId());
+      bucket.withDeadline(Instant.now().plus(ABORT_TIMEOUT)).uploads().abort(key, uploadId);
     } catch (InterruptedException interrupted) {
       wasInterrupted = true;
       throw interruptedError(interrupted);
@@ -272,9 +254,7 @@ public final class SnapshotUpload extends OutputStream {
   private CompletedPart uploadPart(int partNumber, byte[] partBytes, int length)
       throws IOException, InterruptedException {
     try {
-      return bucket
-          .uploads()
-          .sendPart(key, createResponse.uploadId(), partNumber, partBytes, length);
+      return bucket.uploads().sendPart(key, uploadId, partNumber, partBytes, length);
     } catch (IOException failure) {
       partFailures.add(failure);
       throw failure;

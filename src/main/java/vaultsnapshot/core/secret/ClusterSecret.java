@@ -32,10 +32,9 @@ public record ClusterSecret(
     List<String> unknownKeys) {
 
   /**
-   * Parses the value of a Secrets Manager secret. Use the result only if {@code problems} is empty.
-   * The problems never quote the secret's values.
+   * Parses the secret's value, a JSON object of strings. Use the result only if {@code problems} is
+   * empty. The problems never quote the secret's values.
    *
-   * @param json the secret's value, a JSON object whose members are strings
    * @param displayNameOf the function that maps a JSON key of the secret to the name that error
    *     messages show for it, such as VAULT_CACERT for ca_cert
    */
@@ -56,7 +55,6 @@ public record ClusterSecret(
         unknownKeys);
   }
 
-  /** Returns a warning if the Secrets Manager secret has unknown JSON keys. */
   public Optional<String> unknownKeysWarning() {
     return unknownKeys.isEmpty()
         ? Optional.empty()
@@ -65,7 +63,6 @@ public record ClusterSecret(
                 .formatted(InputProblems.joinFirstTen(unknownKeys, ", ")));
   }
 
-  /** Returns the settings for a client of the nodes at {@code addresses}. */
   public VaultSettings toVaultSettings(List<URI> addresses, ProxySettings proxy) {
     return new VaultSettings(
         addresses,

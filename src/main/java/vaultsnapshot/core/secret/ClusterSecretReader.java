@@ -34,25 +34,16 @@ final class ClusterSecretReader {
 
   private static final String HEADER_VALUE_PATTERN = "[!-~]+";
 
-  /**
-   * Obsolete JSON keys that older Secrets Manager secrets may still contain, and that are ignored.
-   * Vault's address comes from VAULT_ADDR.
-   */
+  /** Older secrets may still have these keys, which are ignored. VAULT_ADDR sets the address. */
   private static final Set<String> OBSOLETE_KEYS = Set.of("address", "namespace");
 
   private static final Set<String> ARRAY_VALUED_KEYS =
       Set.of(normalize("allowed_hosts"), normalize("ca_cert"));
 
-  /**
-   * The secret's values by normalized JSON key. Keys are normalized because users write role_id as
-   * {@code roleId} or {@code ROLE_ID} too.
-   */
+  /** The values by normalized key, because users also write role_id as roleId or ROLE_ID. */
   private final JsonObject json = new JsonObject();
 
-  /**
-   * The JSON keys that haven't been read yet, as a map from the normalized key to the user's
-   * spelling.
-   */
+  /** The keys that haven't been read yet: from the normalized key to the user's spelling. */
   private final Map<String, String> unreadKeys = new LinkedHashMap<>();
 
   private final UnaryOperator<String> displayNameOf;
@@ -170,13 +161,13 @@ final class ClusterSecretReader {
   private void reportIncompleteLogin(Login login, String unknownKeys) {
     String problem = "is missing, and the secret has unknown keys: " + unknownKeys + ". ";
     if (login instanceof Login.AppRole && !hasKey("secret_id")) {
-      problems.add(
-          displayNameOf.apply("secret_id"),
+      addProblem(
+          "secret_id",
           problem + "Add secret_id, or remove those keys if the AppRole needs no secret ID");
     } else if (login instanceof Login.Aws
         && Stream.of("method", "server_id", "sts_region").noneMatch(this::hasKey)) {
-      problems.add(
-          displayNameOf.apply("method"),
+      addProblem(
+          "method",
           problem
               + "For IAM authentication, set method to aws. Other auth methods need role_id, username, client_cert, jwt or token");
     }
@@ -222,8 +213,8 @@ final class ClusterSecretReader {
     }
     for (String name : List.of("client_cert", "client_key")) {
       if (!hasKey(name)) {
-        problems.add(
-            displayNameOf.apply(name),
+        addProblem(
+            name,
             "is missing. A client certificate requires both the certificate and its private key");
       }
     }
@@ -237,7 +228,7 @@ final class ClusterSecretReader {
     String mount = consumeText("mount").orElse(method).replaceFirst("^/?auth/", "");
     Optional<AuthMethod> known = AuthMethod.findByName(method);
     if (known.isEmpty()) {
-      problems.add(displayNameOf.apply("method"), "must be " + AuthMethod.describeChoices());
+      addProblem("method", "must be " + AuthMethod.describeChoices());
       unreadKeys.clear();
       return new Login.Token(new Secret(""));
     }
@@ -294,8 +285,7 @@ final class ClusterSecretReader {
 
   private String reportMissing(String key, String method) {
     if (!hasKey(key)) {
-      problems.add(
-          displayNameOf.apply(key), "is missing. The " + method + " auth method requires it");
+      addProblem(key, "is missing. The " + method + " auth method requires it");
     }
     return "";
   }
@@ -303,7 +293,7 @@ final class ClusterSecretReader {
   private Optional<String> consumeText(String key, String pattern, String expectedForm) {
     Optional<String> text = consumeText(key);
     if (text.isPresent() && !text.get().matches(pattern)) {
-      problems.add(displayNameOf.apply(key), "must be " + expectedForm);
+      addProblem(key, "must be " + expectedForm);
       return Optional.empty();
     }
     return text;
@@ -314,8 +304,12 @@ final class ClusterSecretReader {
     unreadKeys.remove(normalize(key));
     Optional<String> text = Json.text(json, normalize(key)).map(String::strip);
     if (hasKey(key) && text.isEmpty()) {
-      problems.add(displayNameOf.apply(key), "must be a string");
+      addProblem(key, "must be a string");
     }
     return text;
+  }
+
+  private void addProblem(String key, String description) {
+    problems.add(displayNameOf.apply(key), description);
   }
 }

@@ -49,16 +49,7 @@ public sealed interface Login {
       Optional<String> serverId,
       Optional<String> stsRegion,
       List<String> blankCredentialKeys)
-      implements Login {
-    public Aws(
-        String mount,
-        Optional<String> role,
-        Optional<String> serverId,
-        Optional<String> stsRegion) {
-      this(mount, role, serverId, stsRegion, List.of());
-    }
-  }
+      implements Login {}
 
-  /** A login with a JSON web token. */
   record Jwt(String mount, Optional<String> role, Secret jwt) implements Login {}
 }

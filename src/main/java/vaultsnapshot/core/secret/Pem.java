@@ -38,19 +38,12 @@ public final class Pem {
 
   private Pem() {}
 
-  /**
-   * The certificates in a PEM text.
-   *
-   * @param skipReasons a description of each certificate that Java can't parse
-   */
+  /** The certificates in a PEM text, and a description of each one that Java can't parse. */
   public record Bundle(List<X509Certificate> certificates, List<String> skipReasons) {
     static final Bundle EMPTY = new Bundle(List.of(), List.of());
   }
 
-  /**
-   * Parses a certificate chain. If the text has no certificate or a damaged one, adds a problem
-   * about the setting named {@code settingName}, and returns an empty list.
-   */
+  /** If the text has no certificate or a damaged one, adds a problem and returns an empty list. */
   public static List<X509Certificate> parseCertificateChain(
       String settingName, String pem, InputProblems problems) {
     Bundle chain = parse(settingName, pem, problems);
@@ -122,7 +115,7 @@ public final class Pem {
 
   /**
    * Parses an unencrypted private key in PKCS#8, PKCS#1 or SEC 1. If the PEM text has no such key,
-   * adds a problem about the setting named {@code settingName}, and returns empty.
+   * adds a problem and returns empty.
    */
   public static Optional<PrivateKey> parsePrivateKey(
       String settingName, Secret pem, InputProblems problems) {

@@ -5,10 +5,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Recognises the JSON keys of a cluster's Secrets Manager secret, and decides which key names are
- * safe to log.
- */
+/** Recognizes the JSON keys of the Secrets Manager secret, and decides which are safe to log. */
 final class SecretKeyNames {
   private static final List<String> COMMON_KEYS =
       List.of("method", "mount", "ca_cert", "tls_server_name", "allowed_hosts", "headers");
@@ -35,10 +32,7 @@ final class SecretKeyNames {
 
   private SecretKeyNames() {}
 
-  /**
-   * Normalizes a JSON key, so that spellings such as {@code role_id}, {@code roleId} and {@code
-   * VAULT_ROLE_ID} become the same string.
-   */
+  /** Makes spellings such as {@code role_id}, {@code roleId} and {@code VAULT_ROLE_ID} equal. */
   static String normalize(String key) {
     return key.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "").replaceFirst("^vault", "");
   }
@@ -52,10 +46,7 @@ final class SecretKeyNames {
     return KNOWN_KEYS.stream().map(SecretKeyNames::normalize).anyMatch(normalize(key)::equals);
   }
 
-  /**
-   * Returns the known JSON keys of which {@code key} may be a misspelling: those within an edit
-   * distance of two, after normalization.
-   */
+  /** Returns the known JSON keys of which {@code key} may be a misspelling. */
   static Stream<String> knownKeysSimilarTo(String key) {
     String normalizedKey = normalize(key);
     return KNOWN_KEYS.stream()

@@ -6,12 +6,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 /** Provides a cluster's Vault credentials and connection settings, usually from Secrets Manager. */
 @FunctionalInterface
 public interface SecretSource {
-  /**
-   * Reads the credentials and connection settings.
-   *
-   * @throws ExplainedException if the Secrets Manager secret can't be fetched, or its content is
-   *     invalid
-   */
+  /** Throws if the Secrets Manager secret can't be fetched, or its content is invalid. */
   ClusterSecret read(Instant deadline) throws ExplainedException;
 
   /**

@@ -18,19 +18,12 @@ import vaultsnapshot.core.errors.ExplainedException;
 import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.TextDecoder;
 
-/**
- * Reads a cluster's secret from Secrets Manager.
- *
- * @param secretId the secret's name or ARN
- */
+/** Reads a cluster's secret from Secrets Manager, by its name or ARN. */
 public record SecretStore(SecretsManagerClient client, String secretId) implements SecretSource {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(15);
 
-  /**
-   * Returns a new client for the Region of the secret, which uses {@code endpoint} if that is
-   * present. The caller must close the client.
-   */
+  /** Returns a client for the Region of the secret. The caller must close it. */
   public static SecretsManagerClient newClient(String secretId, Optional<URI> endpoint) {
     SecretsManagerClientBuilder builder =
         SecretsManagerClient.builder()

@@ -18,10 +18,7 @@ import vaultsnapshot.core.tasks.Task;
 public final class BackgroundOutputStream extends OutputStream {
   static final int BUFFER_BYTES = 256 << 10;
 
-  /**
-   * The maximum number of buffers that wait to be written. Further writes block, so that memory use
-   * stays constant.
-   */
+  /** With this many buffers waiting, further writes block, so that memory use stays constant. */
   static final int MAX_PENDING_BUFFERS = 8;
 
   private final OutputStream out;
@@ -29,10 +26,7 @@ public final class BackgroundOutputStream extends OutputStream {
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().daemon().name("background-output").factory());
 
-  /**
-   * The background writes, oldest first. Each future returns its buffer once that has been written
-   * and can be reused.
-   */
+  /** The background writes, oldest first. Each returns its buffer once that can be reused. */
   private final Queue<Future<byte[]>> pendingWrites = new ArrayDeque<>();
 
   private byte[] buffer = new byte[BUFFER_BYTES];
@@ -74,8 +68,7 @@ public final class BackgroundOutputStream extends OutputStream {
   }
 
   /**
-   * Waits for the oldest background write, and returns its buffer for reuse. A failed write stays
-   * in the queue, so that every later flush fails too.
+   * Returns the written buffer. A failed write stays queued, so that every later flush fails too.
    */
   private byte[] awaitOldestWrite() throws IOException {
     try {
@@ -99,10 +92,7 @@ public final class BackgroundOutputStream extends OutputStream {
     out.flush();
   }
 
-  /**
-   * Stops the background thread, and waits for it to exit. Call {@link #flush} first, because bytes
-   * that are still buffered are discarded.
-   */
+  /** Discards buffered bytes, so call {@link #flush} first. Waits for the thread to exit. */
   @Override
   public void close() {
     executor.shutdownNow();

@@ -4,10 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/**
- * A base class for input streams that only implement {@link #read(byte[], int, int)}. It derives
- * the single-byte read from that method.
- */
+/** A base class that derives the single-byte read from {@link #read(byte[], int, int)}. */
 public abstract class BulkReadInputStream extends InputStream {
   @Override
   public final int read() throws IOException {

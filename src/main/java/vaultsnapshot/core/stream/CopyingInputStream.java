@@ -4,10 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/**
- * An input stream that also writes every byte that is read to an output stream. If that write
- * fails, so does the read.
- */
+/** Writes every byte that is read to an output stream. If the write fails, so does the read. */
 public final class CopyingInputStream extends BulkReadInputStream {
   private final InputStream in;
   private final OutputStream out;

@@ -9,25 +9,21 @@ import java.util.zip.CRC32C;
 public final class Crc32c {
   private final CRC32C checksum = new CRC32C();
 
-  /** Returns the checksum of a text in UTF-8. */
   public static String base64Of(String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     return base64Of(bytes, bytes.length);
   }
 
-  /** Returns the checksum of the first {@code length} bytes. */
   public static String base64Of(byte[] bytes, int length) {
     Crc32c crc32c = new Crc32c();
     crc32c.update(bytes, length);
     return crc32c.base64();
   }
 
-  /** Adds the first {@code length} bytes. */
   public void update(byte[] bytes, int length) {
     checksum.update(bytes, 0, length);
   }
 
-  /** Returns the checksum of all bytes so far. */
   public String base64() {
     byte[] bytes = ByteBuffer.allocate(Integer.BYTES).putInt((int) checksum.getValue()).array();
     return Base64.getEncoder().encodeToString(bytes);

@@ -10,12 +10,7 @@ public final class ProgressInputStream extends BulkReadInputStream {
   private final LongConsumer onProgress;
   private long bytesRead;
 
-  /**
-   * Creates a stream that reports its progress.
-   *
-   * @param onProgress the callback that receives the total number of bytes read so far, on the
-   *     reading thread. This constructor calls it with 0
-   */
+  /** Reports 0 at once, and later the total number of bytes read, on the reading thread. */
   public ProgressInputStream(InputStream in, LongConsumer onProgress) {
     this.in = in;
     this.onProgress = onProgress;

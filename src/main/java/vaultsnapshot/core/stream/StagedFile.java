@@ -36,17 +36,13 @@ public final class StagedFile extends OutputStream {
   /** Free space that is left for other files in the directory. */
   private static final long RESERVE_BYTES = 16L << 20;
 
-  /**
-   * The most bytes that are written between two checks of the free space. Not every write is
-   * checked, because the check is slower than a small write.
-   */
+  /** The free space isn't checked for every write, because that is slower than a small write. */
   private static final long MAX_UNCHECKED_BYTES = RESERVE_BYTES / 2;
 
   private final Path directory;
   private final LongSupplier freeSpace;
   private final FileChannel channel;
 
-  /** How many bytes can be written before the free space is checked again. */
   private long bytesUntilSpaceCheck;
 
   StagedFile(Path directory, LongSupplier freeSpace) throws IOException {
@@ -59,7 +55,6 @@ public final class StagedFile extends OutputStream {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
   }
 
-  /** Creates an empty file in {@code directory}. */
   public static StagedFile createIn(Path directory) throws IOException {
     // Get the free space from java.io.File, because Files.getFileStore() fails in a chroot, which
     // people use in rescue systems.
@@ -91,11 +86,6 @@ public final class StagedFile extends OutputStream {
     write(new byte[] {(byte) singleByte}, 0, 1);
   }
 
-  /**
-   * Adds bytes to the file.
-   *
-   * @throws ExplainedException if the directory has too little free space
-   */
   @Override
   public void write(byte[] bytes, int offset, int length) throws IOException {
     if (length > bytesUntilSpaceCheck) {
@@ -115,10 +105,8 @@ public final class StagedFile extends OutputStream {
   }
 
   /**
-   * Checks that the disk has room for this many more bytes. Call this before you write content of
-   * known size, to fail early.
-   *
-   * @throws ExplainedException if the directory has too little free space
+   * Fails unless the disk has room for this many more bytes. Writes call this as needed. Call it
+   * before you write content of known size, to fail early.
    */
   public void requireSpace(long bytes) throws IOException {
     long neededBytes = bytes + RESERVE_BYTES;
@@ -141,7 +129,6 @@ public final class StagedFile extends OutputStream {
     return channel.size();
   }
 
-  /** Opens the content at its beginning. The stream fails once the file is closed. */
   public InputStream open() {
     return openAt(0);
   }
@@ -151,7 +138,6 @@ public final class StagedFile extends OutputStream {
     return new FileInput(position);
   }
 
-  /** Deletes the file. */
   @Override
   public void close() throws IOException {
     channel.close();

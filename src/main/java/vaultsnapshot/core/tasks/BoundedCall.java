@@ -12,10 +12,7 @@ import vaultsnapshot.core.errors.ExplainedException;
  * restart with every byte, and don't cover DNS lookups.
  */
 public final class BoundedCall {
-  /**
-   * How long to wait for an aborted call to end. Such a call ends immediately, unless it is in a
-   * DNS lookup.
-   */
+  /** An aborted call ends immediately, unless it is in a DNS lookup. */
   private static final Duration MAX_ABORT_TIME = Duration.ofSeconds(5);
 
   private BoundedCall() {}
@@ -54,7 +51,6 @@ public final class BoundedCall {
     return Task.await(task);
   }
 
-  /** The deadline passed before the call ended. */
   public static final class TimedOut extends ExplainedException {
     private TimedOut() {
       super(

@@ -8,10 +8,7 @@ import vaultsnapshot.core.errors.Failures;
 /** Formats failures for log lines. */
 final class FailureText {
 
-  /**
-   * The length at which a stack trace is truncated, to stay well below CloudWatch's limit of 256 KB
-   * for a log event.
-   */
+  /** Stays well below CloudWatch's limit of 256 KB for a log event. */
   private static final int MAX_STACK_CHARACTERS = 32_000;
 
   private static final Pattern LINE_BREAKS = Pattern.compile("\\s*[\\r\\n]+\\s*");
@@ -33,7 +30,6 @@ final class FailureText {
     return LINE_BREAKS.matcher(text).replaceAll(" ");
   }
 
-  /** Returns the stack trace, shortened if it is too long for a log event. */
   static String formatStackTrace(Throwable failure) {
     StringWriter text = new StringWriter();
     failure.printStackTrace(new PrintWriter(text));
@@ -44,12 +40,9 @@ final class FailureText {
 
   private static void appendIfNew(StringBuilder text, String format, Throwable failure) {
     if (text.indexOf(Failures.message(failure)) < 0) {
-      text.append(format.formatted(typeAndMessage(failure)));
+      String type = failure.getClass().getSimpleName();
+      String message = failure.getMessage();
+      text.append(format.formatted(message == null ? type : type + ": " + message));
     }
-  }
-
-  private static String typeAndMessage(Throwable failure) {
-    String type = failure.getClass().getSimpleName();
-    return failure.getMessage() == null ? type : type + ": " + failure.getMessage();
   }
 }

@@ -48,7 +48,6 @@ public record Log(
         out, clock, Stream.concat(contextFields.stream(), Stream.of(fields)).toList(), isPlainText);
   }
 
-  /** Logs an event of normal operation. */
   public void info(String message, LogField... fields) {
     write(line(Level.INFO, message, fields));
   }
@@ -58,15 +57,11 @@ public record Log(
     write(line(Level.WARN, message, fields));
   }
 
-  /** Logs a failure that doesn't stop the run. */
   public void warn(String message, Throwable failure, LogField... fields) {
     write(failureLine(Level.WARN, message, failure, fields));
   }
 
-  /**
-   * Logs a failure that ends the run. The stack trace is omitted, because the exception's message
-   * explains the failure.
-   */
+  /** Logs a failure that ends the run. Its message explains it, so the stack trace is omitted. */
   public void error(String message, Throwable failure, LogField... fields) {
     write(failureLine(Level.ERROR, message, failure, fields));
   }

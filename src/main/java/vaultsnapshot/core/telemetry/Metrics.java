@@ -12,7 +12,6 @@ import vaultsnapshot.core.text.Json;
 public record Metrics(Log log, String cluster) {
   public static final String NAMESPACE = "VaultSnapshot";
 
-  /** The name of the metrics' only CloudWatch dimension, whose value is the cluster's name. */
   public static final String CLUSTER_DIMENSION = "Cluster";
 
   public static final String NEWEST_AGE_SECONDS = "NewestAgeSeconds";
@@ -29,16 +28,11 @@ public record Metrics(Log log, String cluster) {
     write(Json.of("ClusterChanged", clusterChanged ? 1 : 0, "SizeDropPercent", sizeDropPercent));
   }
 
-  /** Writes the age of the newest scheduled snapshot. */
   public void writeNewestAge(long seconds) {
     write(Json.of(NEWEST_AGE_SECONDS, seconds));
   }
 
-  /**
-   * Writes how many problems a backup audit found.
-   *
-   * @param newProblemCount how many of these problems the previous audit didn't report
-   */
+  /** A problem counts as new if the previous backup audit didn't report it. */
   public void writeAuditProblems(long problemCount, long newProblemCount) {
     write(Json.of(AUDIT_PROBLEMS, problemCount, "NewAuditProblems", newProblemCount));
   }

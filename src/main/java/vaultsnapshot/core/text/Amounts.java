@@ -10,10 +10,7 @@ public final class Amounts {
 
   private Amounts() {}
 
-  /**
-   * Formats a count with a singular noun, which is pluralized as needed, as in "1 node" or "3
-   * entries".
-   */
+  /** Pluralizes a singular noun as needed, as in "1 node" or "3 entries". */
   public static String count(long number, String noun) {
     if (number == 1) {
       return "1 " + noun;

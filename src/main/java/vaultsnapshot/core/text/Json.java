@@ -102,10 +102,7 @@ public final class Json {
     return parseObject(text, STRICT_PARSER).or(() -> parseWithLongNumbers(text));
   }
 
-  /**
-   * Parses JSON with numbers that are too long for Gson, by substituting placeholder strings and
-   * restoring the numbers afterwards.
-   */
+  /** Replaces numbers that are too long for Gson with placeholder strings while it parses. */
   private static Optional<JsonObject> parseWithLongNumbers(String text) {
     String placeholderPrefix = UUID.randomUUID().toString();
     Map<String, JsonPrimitive> numbers = new HashMap<>();
@@ -146,10 +143,7 @@ public final class Json {
     return element;
   }
 
-  /**
-   * Compares JSON values, including every digit of their numbers. Gson's {@code equals} compares
-   * only about the first 16 digits.
-   */
+  /** Compares every digit of numbers. Gson's {@code equals} compares only about the first 16. */
   public static boolean isIdentical(JsonElement one, JsonElement other) {
     return switch (one) {
       case JsonObject object ->
@@ -203,10 +197,7 @@ public final class Json {
     return primitive(object, name).filter(JsonPrimitive::isString).map(JsonElement::getAsString);
   }
 
-  /**
-   * Returns the string at {@code name} with its line breaks and other control characters escaped,
-   * or empty if there is no such string.
-   */
+  /** Returns the string at {@code name}, with its line breaks and control characters escaped. */
   public static Optional<String> printableText(JsonObject object, String name) {
     return text(object, name).map(Printable::escapeLine);
   }
@@ -216,25 +207,19 @@ public final class Json {
     return primitive(object, name).filter(JsonPrimitive::isNumber).flatMap(Json::toLong);
   }
 
-  /** Returns the boolean at {@code name}, or empty if there is none. */
   public static Optional<Boolean> flag(JsonObject object, String name) {
     return primitive(object, name).filter(JsonPrimitive::isBoolean).map(JsonElement::getAsBoolean);
   }
 
-  /** Returns the object at {@code name}, or empty if there is none. */
   public static Optional<JsonObject> object(JsonObject object, String name) {
     return object.get(name) instanceof JsonObject match ? Optional.of(match) : Optional.empty();
   }
 
-  /** Returns the object at {@code name}, or a new empty object if there is none. */
   public static JsonObject objectOrEmpty(JsonObject object, String name) {
     return object(object, name).orElseGet(JsonObject::new);
   }
 
-  /**
-   * Returns the objects in the array at {@code name}, or an empty list if there is no array. Vault
-   * writes null for an empty array.
-   */
+  /** Returns an empty list if there is no array, because Vault writes null for an empty one. */
   public static List<JsonObject> objects(JsonObject object, String name) {
     return arrayElements(object, name, JsonObject.class).toList();
   }

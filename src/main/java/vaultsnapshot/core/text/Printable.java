@@ -30,17 +30,11 @@ public final class Printable {
     return isPrintableAscii(text, false) ? text : escape(CONTROL_CHARACTER, text);
   }
 
-  /**
-   * Replaces control characters with JSON-style Unicode escapes, but keeps line breaks and tabs.
-   */
   public static String escapeKeepingLineBreaks(String text) {
     return isPrintableAscii(text, true) ? text : escape(CONTROL_EXCEPT_LF_AND_TAB, text);
   }
 
-  /**
-   * Returns whether the text is printable ASCII, and so needs no escaping. Most text is, and a loop
-   * detects that much faster than a regular expression.
-   */
+  /** Most text needs no escaping, and a loop detects that much faster than a regular expression. */
   private static boolean isPrintableAscii(String text, boolean mayHaveLineBreaks) {
     for (int i = 0; i < text.length(); i++) {
       char character = text.charAt(i);

@@ -51,10 +51,7 @@ public final class RecordJson {
     return (value, _, context) -> context.serialize(toJsonValue.apply(value));
   }
 
-  /**
-   * Returns its argument. The call gives a lambda a target type, because Gson's registration
-   * methods take an Object.
-   */
+  /** Gives a lambda a target type, because Gson's registration methods take an Object. */
   private static JsonDeserializer<?> readWith(JsonDeserializer<?> reader) {
     return reader;
   }
@@ -89,10 +86,7 @@ public final class RecordJson {
     return GSON.fromJson(json, type);
   }
 
-  /**
-   * Returns the string that represents an enum constant in JSON, such as {@code already-stored} for
-   * {@code ALREADY_STORED}.
-   */
+  /** Returns, for example, {@code already-stored} for {@code ALREADY_STORED}. */
   public static String jsonName(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
@@ -116,9 +110,7 @@ public final class RecordJson {
       Constructor<?> constructor = type.getDeclaredConstructor(types);
       constructor.setAccessible(true);
       return constructor.newInstance(
-          components.stream()
-              .map(recordComponent -> parseComponent(json, recordComponent))
-              .toArray());
+          components.stream().map(component -> parseComponent(json, component)).toArray());
     } catch (ReflectiveOperationException failure) {
       throw new JsonParseException("a field has an invalid value", failure);
     }

@@ -15,10 +15,7 @@ import java.util.regex.Pattern;
 public final class TextDecoder {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
 
-  /**
-   * Matches text that starts with a UTF-8 or UTF-16 byte order mark that was wrongly decoded as
-   * Windows-1252.
-   */
+  /** Matches text whose UTF-8 or UTF-16 byte order mark was wrongly decoded as Windows-1252. */
   private static final Pattern MISREAD_BOM =
       Pattern.compile("(\u00EF\u00BB\u00BF|\u00FF\u00FE|\u00FE\u00FF).*", Pattern.DOTALL);
 
@@ -30,10 +27,7 @@ public final class TextDecoder {
     return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
   }
 
-  /**
-   * Returns whether the bytes are valid UTF-8 or UTF-16. Searching the decoded text for the
-   * replacement character U+FFFD wouldn't work, because valid text can contain it too.
-   */
+  /** Encodes the text again instead of searching it for U+FFFD, which valid text can contain. */
   public static boolean isValid(byte[] bytes) {
     return Arrays.equals(
         new String(bytes, detectCharset(bytes)).getBytes(detectCharset(bytes)), bytes);

@@ -17,8 +17,7 @@ import vaultsnapshot.core.vault.http.VaultException;
 /** Retries a task after transient failures, with backoff. */
 public final class Retries {
   /**
-   * The delays between requests for a snapshot. Each request can make Vault read its whole
-   * database, so a run sends at most four.
+   * Each request for a snapshot can make Vault read its whole database, so there are few retries.
    */
   public static final List<Duration> SNAPSHOT_DELAYS =
       List.of(Duration.ofSeconds(5), Duration.ofSeconds(15), Duration.ofSeconds(45));
@@ -68,10 +67,6 @@ public final class Retries {
     return task.run();
   }
 
-  /**
-   * Returns the delay before the next attempt: {@code baseDelay} with jitter, or Vault's
-   * Retry-After if that is longer.
-   */
   private static Duration delayAfter(Exception failure, Duration baseDelay) {
     // Add jitter, so that Lambda functions that failed at the same time don't all retry together.
     long percent = ThreadLocalRandom.current().nextLong(75, 126);

@@ -24,10 +24,7 @@ public final class SnapshotDownload extends BulkReadInputStream {
   private final Duration stallTimeout;
   private long bytesRead;
 
-  /**
-   * Starts reading a snapshot from a response. Throws if the response is an error or isn't a gzip
-   * archive.
-   */
+  /** Throws if the response is an error or isn't a gzip archive. */
   SnapshotDownload(OpenResponse response, Duration stallTimeout) throws IOException {
     if (response.status() != 200) {
       throw response.readAndClose().toException();
@@ -50,9 +47,7 @@ public final class SnapshotDownload extends BulkReadInputStream {
     return response.address();
   }
 
-  /**
-   * Closes the connection and unblocks a pending read. This method is thread-safe and idempotent.
-   */
+  /** Closes the connection and unblocks a pending read. It is thread-safe and idempotent. */
   public void abort() {
     response.abort();
   }

@@ -57,20 +57,12 @@ public final class VaultClient implements AutoCloseable {
     this(settings, DEFAULT_PARALLELISM, deadline);
   }
 
-  /**
-   * Creates a client that supports every auth method except {@code aws}.
-   *
-   * @param parallelism how many data reads, writes and deletes may be in flight at once
-   */
+  /** Supports every auth method except {@code aws}. */
   public VaultClient(VaultSettings settings, int parallelism, Instant deadline) {
     this(newSender(settings, parallelism, deadline), _ -> new JsonObject());
   }
 
-  /**
-   * Creates a client that also supports the {@code aws} auth method.
-   *
-   * @param awsSigner the function that creates the signed body of an {@code aws} login
-   */
+  /** Also supports the {@code aws} auth method, whose signed body {@code awsSigner} creates. */
   public VaultClient(
       VaultSettings settings, Function<Login.Aws, JsonObject> awsSigner, Instant deadline) {
     this(newSender(settings, DEFAULT_PARALLELISM, deadline), awsSigner);
@@ -91,18 +83,12 @@ public final class VaultClient implements AutoCloseable {
         Optional.empty());
   }
 
-  /**
-   * Returns a copy of this client with another deadline. The two share their connections, so
-   * closing either closes both.
-   */
+  /** The copy shares this client's connections, so closing either closes both. */
   public VaultClient withDeadline(Instant deadline) {
     return new VaultClient(sender.withDeadline(deadline), awsSigner);
   }
 
-  /**
-   * Returns a copy of this client that waits and retries as {@code wait} specifies when a rate
-   * limit quota rejects a request. By default, a client doesn't retry such requests.
-   */
+  /** Without this, a client doesn't retry requests that a rate limit quota rejects. */
   public VaultClient withRateLimitWait(RateLimitWait wait) {
     return new VaultClient(sender.withRateLimitWait(wait), awsSigner);
   }
@@ -112,7 +98,6 @@ public final class VaultClient implements AutoCloseable {
     return new VaultClient(sender.pinnedTo(pin), awsSigner);
   }
 
-  /** Returns the configured addresses. */
   public List<URI> addresses() {
     return sender.settings().addresses();
   }
@@ -139,10 +124,7 @@ public final class VaultClient implements AutoCloseable {
     return findActiveNode(List.of());
   }
 
-  /**
-   * Finds the active node, asking the addresses in {@code extraAddresses} as well as the configured
-   * addresses. Untrusted addresses in {@code extraAddresses} are skipped.
-   */
+  /** Asks the trusted ones of {@code extraAddresses} as well as the configured addresses. */
   public ActiveNode findActiveNode(List<URI> extraAddresses)
       throws VaultException, InterruptedException {
     sender.transport().closeIdleConnections();
@@ -229,9 +211,7 @@ public final class VaultClient implements AutoCloseable {
     return response.status() == 200 && !response.body().contains("is not available in this binary");
   }
 
-  /**
-   * Sends a request to the first configured address, and returns the response, whatever its status.
-   */
+  /** Sends a request to the first configured address. Returns the response, whatever its status. */
   public VaultResponse send(VaultRequest request) throws VaultException, InterruptedException {
     return sender.send(addresses().getFirst(), request);
   }

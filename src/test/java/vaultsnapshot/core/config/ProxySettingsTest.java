@@ -95,6 +95,6 @@ final class ProxySettingsTest {
   }
 
   private ProxySettings read(Map<String, String> variables) {
-    return ProxySettings.read(new Environment(variables, problems));
+    return ProxySettings.read(new Environment(variables, problems), "HTTPS_PROXY");
   }
 }

@@ -34,7 +34,12 @@ final class ClusterSecretTest {
         .isEqualTo(new Login.Jwt("jwt", Optional.of("r"), one));
     assertThat(login("{'role':'r','server_id':'vault','sts_region':'eu-west-1'}"))
         .isEqualTo(
-            new Login.Aws("aws", Optional.of("r"), Optional.of("vault"), Optional.of("eu-west-1")));
+            new Login.Aws(
+                "aws",
+                Optional.of("r"),
+                Optional.of("vault"),
+                Optional.of("eu-west-1"),
+                List.of()));
   }
 
   @Test
@@ -48,7 +53,8 @@ final class ClusterSecretTest {
     assertThat(login("{'method':'ldap','username':'u','password':' 1\\r\\n'}"))
         .isEqualTo(new Login.Ldap("ldap", "u", new Secret(" 1")));
     assertThat(login("{'method':'aws'}"))
-        .isEqualTo(new Login.Aws("aws", Optional.empty(), Optional.empty(), Optional.empty()));
+        .isEqualTo(
+            new Login.Aws("aws", Optional.empty(), Optional.empty(), Optional.empty(), List.of()));
   }
 
   @ParameterizedTest

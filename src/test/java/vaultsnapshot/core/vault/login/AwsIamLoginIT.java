@@ -109,7 +109,8 @@ final class AwsIamLoginIT {
             "aws-snapshot",
             Optional.of("snapshot"),
             Optional.of("vault.example.com"),
-            Optional.of("eu-west-1"));
+            Optional.of("eu-west-1"),
+            List.of());
     assertThat(capabilities(regional, SECRET_KEY)).containsExactly("read");
   }
 
@@ -159,7 +160,8 @@ final class AwsIamLoginIT {
                 "resolve_aws_unique_ids",
                 false));
     Login staging =
-        new Login.Aws("aws-snapshot", Optional.of("staging"), Optional.empty(), Optional.empty());
+        new Login.Aws(
+            "aws-snapshot", Optional.of("staging"), Optional.empty(), Optional.empty(), List.of());
     assertThatThrownBy(() -> capabilities(staging, SECRET_KEY))
         .is(Explained.PERMANENT)
         .hasMessageContainingAll("bound_iam_principal_arn", "share one Vault provider");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,10 +22,14 @@ final class AwsIamLoginRequestTest {
       AwsSessionCredentialsIdentity.create("ASIAEXAMPLE", SECRET_KEY, "session+token/==");
   private static final Instant NOW = Instant.parse("2026-11-23T02:00:07Z");
   private static final Login.Aws PLAIN =
-      new Login.Aws("aws", Optional.empty(), Optional.empty(), Optional.empty());
+      new Login.Aws("aws", Optional.empty(), Optional.empty(), Optional.empty(), List.of());
   private static final Login.Aws REGIONAL =
       new Login.Aws(
-          "aws", Optional.of("backup"), Optional.of("vault.example.com"), Optional.of("eu-west-1"));
+          "aws",
+          Optional.of("backup"),
+          Optional.of("vault.example.com"),
+          Optional.of("eu-west-1"),
+          List.of());
 
   @Test
   void requestIsGetCallerIdentityAtGlobalEndpoint() {
@@ -62,7 +67,8 @@ final class AwsIamLoginRequestTest {
     "xx-future-1, amazonaws.com"
   })
   void hostIsInTheRegionsPartition(String region, String domain) {
-    Login.Aws login = new Login.Aws("aws", Optional.empty(), Optional.empty(), Optional.of(region));
+    Login.Aws login =
+        new Login.Aws("aws", Optional.empty(), Optional.empty(), Optional.of(region), List.of());
     assertThat(header(AwsIamLoginRequest.signedBody(login, ROLE, NOW), "Host"))
         .isEqualTo("sts." + region + "." + domain);
   }

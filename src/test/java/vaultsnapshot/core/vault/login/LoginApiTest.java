@@ -62,7 +62,8 @@ final class LoginApiTest {
             "{\"name\":\"backup\"}"),
         Arguments.of(new Login.Cert("cert", Optional.empty()), "/v1/auth/cert/login", "{}"),
         Arguments.of(
-            new Login.Aws("aws", Optional.of("backup"), Optional.empty(), Optional.empty()),
+            new Login.Aws(
+                "aws", Optional.of("backup"), Optional.empty(), Optional.empty(), List.of()),
             "/v1/auth/aws/login",
             "{\"role\":\"backup\",\"iam_request_headers\":\"e30=\"}"),
         Arguments.of(
@@ -196,7 +197,8 @@ final class LoginApiTest {
   @Test
   void awsSignatureInVaultErrorIsRedacted() {
     node.answer("/v1/auth/aws/login", error(400, "bad e30= here"));
-    Login aws = new Login.Aws("aws", Optional.of("backup"), Optional.empty(), Optional.empty());
+    Login aws =
+        new Login.Aws("aws", Optional.of("backup"), Optional.empty(), Optional.empty(), List.of());
     assertThatThrownBy(() -> client.login(activeNode(node.address()), aws))
         .hasMessageContaining("bad (redacted) here")
         .hasMessageNotContaining("e30=");
@@ -206,7 +208,9 @@ final class LoginApiTest {
   @Test
   void refusedRegionalAwsLoginNamesVaultsSetting() {
     node.answer("/v1/auth/aws/login", error(400, "error making upstream request"));
-    Login aws = new Login.Aws("aws", Optional.empty(), Optional.empty(), Optional.of("cn-north-1"));
+    Login aws =
+        new Login.Aws(
+            "aws", Optional.empty(), Optional.empty(), Optional.of("cn-north-1"), List.of());
     assertThatThrownBy(() -> client.login(activeNode(node.address()), aws))
         .hasMessageContaining(
             "vault write auth/aws/config/client sts_region=cn-north-1 sts_endpoint=https://sts.cn-north-1.amazonaws.com.cn");
