@@ -17,8 +17,8 @@ public enum RetentionTier {
 
   /**
    * The key of the S3 object tag that the bucket's lifecycle rules filter on. The function sets it
-   * to {@code hourly} or {@code manual} once a snapshot's retention period has expired. Objects
-   * without this tag never expire.
+   * to {@code hourly} (for every scheduled snapshot) or {@code manual} once a snapshot's retention
+   * period has expired. Objects without this tag never expire.
    */
   public static final String TAG_KEY = "retention";
 

@@ -42,7 +42,7 @@ public record SharedPrefixCheck(SnapshotCatalog catalog) {
     return findProblem(catalog::find);
   }
 
-  /** Like {@link #findProblem()}, for a caller that learns more from the same requests. */
+  /** Lets the caller read the metadata, so that other checks can share the S3 requests. */
   public Optional<String> findProblem(Lookup lookup) throws IOException, InterruptedException {
     Map<String, String> descriptionsById = new TreeMap<>();
     String previousId = "";
@@ -67,17 +67,18 @@ public record SharedPrefixCheck(SnapshotCatalog catalog) {
         previousId = id;
       }
     }
-    if (reappearedIds.size() <= 1 && !refusals.isEmpty()) {
+    if (reappearedIds.size() > 1) {
+      return Optional.of(
+          "Several clusters store their snapshots in %s: %s. You could restore the wrong cluster's data. Give each its own CLUSTER_NAME (the stack parameter ClusterName). After that, this warning clears within %s days, or sooner with frequent backups"
+              .formatted(
+                  catalog.keyPrefix(),
+                  String.join(", ", descriptionsById.values()),
+                  MAX_AGE.toDays()));
+    }
+    if (!refusals.isEmpty()) {
       throw refusals.getFirst();
     }
-    return reappearedIds.size() > 1
-        ? Optional.of(
-            "Several clusters store their snapshots in %s: %s. You could restore the wrong cluster's data. Give each its own CLUSTER_NAME (the stack parameter ClusterName). After that, this warning clears within %s days, or sooner with frequent backups"
-                .formatted(
-                    catalog.keyPrefix(),
-                    String.join(", ", descriptionsById.values()),
-                    MAX_AGE.toDays()))
-        : Optional.empty();
+    return Optional.empty();
   }
 
   private List<ListedSnapshot> listSnapshotsToCheck() throws IOException, InterruptedException {

@@ -20,7 +20,7 @@ import vaultsnapshot.core.telemetry.Log;
  * warning, because the backup itself succeeded.
  */
 public final class SizeDrop {
-  /** How many snapshots in a row are searched for one that the function took. */
+  /** Beyond this many snapshots, the search for one that the function took goes by names alone. */
   private static final int MAX_SNAPSHOTS_SEARCHED = 20;
 
   /** Slightly less, because the events of an hourly schedule aren't exactly punctual. */
@@ -62,7 +62,7 @@ public final class SizeDrop {
   private Set<SnapshotName> findBaselines() throws InterruptedException {
     Optional<SnapshotName> parsedName = catalog.parseName(receipt.object().key());
     if (parsedName.isEmpty()) {
-      // A repeated event has found a receipt that somebody copied from another prefix.
+      // A repeated event reuses the stored receipt, which can be a copy from another prefix.
       return Set.of();
     }
     SnapshotName newSnapshot = parsedName.get();
@@ -97,9 +97,8 @@ public final class SizeDrop {
   }
 
   /**
-   * Returns the newest scheduled snapshot that is about an hour older than {@code newSnapshot}.
-   * Returns nothing unless the schedule has run more recently than an hour before {@code
-   * newSnapshot}.
+   * Returns the newest scheduled snapshot that is about an hour older than {@code newSnapshot}, but
+   * only if the schedule runs more often than hourly.
    */
   private Optional<SnapshotName> findSnapshotAnHourBefore(
       SnapshotName newSnapshot, SnapshotName previous) throws InterruptedException {

@@ -76,28 +76,26 @@ public final class SnapshotExpiry {
     }
   }
 
-  /**
-   * Returns whether the last backup may have tagged a listed snapshot to expire. This allows a day
-   * of slack: if S3 expires a neighbor first, the period can seem up to a day longer, because it
-   * counts from a later snapshot, or the snapshot has become the first of its day.
-   */
+  /** Returns whether the last backup may have tagged a listed snapshot to expire. */
   public boolean mayBeTaggedToExpire(SnapshotName name) {
     RetentionPeriod period = periods.get(name);
     if (period == null) {
       return false;
     }
     Instant lastBackupTime = listing.lastStoredAt();
-    Instant lifecycleExpiryTime =
+    Instant earliestDeletionTime =
         RetentionTag.expiryTimeOf(period.expiryTag(), period.snapshot().storedAt(), days);
-    return !lifecycleExpiryTime.isAfter(lastBackupTime)
-        && period.end().isBefore(lastBackupTime.plus(Duration.ofDays(1)));
+    boolean isOldEnoughForLifecycleRule = !earliestDeletionTime.isAfter(lastBackupTime);
+
+    // Allow an extra day. If S3 has deleted a neighbor since the tagging, the period can now seem
+    // longer: it counts from a later snapshot, or the snapshot has become the first of its day.
+    boolean mayHavePeriodEnded = period.end().isBefore(lastBackupTime.plus(Duration.ofDays(1)));
+    return isOldEnoughForLifecycleRule && mayHavePeriodEnded;
   }
 
   /**
-   * Returns when a backup may tag a snapshot for expiration. The snapshot's existing retention tag
-   * can extend its retention period, and so can a change of the cluster just before or after it.
-   * Costs up to three S3 requests. If the snapshot or a neighbor can't be read, the longest period
-   * applies, because a failed read must never shorten retention.
+   * Like {@link #findExpiryTime}, but assumes the longest tier's period if a snapshot can't be
+   * read, because a failed read must never shorten retention.
    */
   public Instant findExpiryTimeOrLongest(RetentionPeriod period, Optional<String> tag)
       throws IOException, InterruptedException {
@@ -105,9 +103,9 @@ public final class SnapshotExpiry {
   }
 
   /**
-   * Returns when a backup may tag a snapshot for expiration, or nothing if the answer depends on a
-   * snapshot that can't be read. {@link #findExpiryTimeOrLongest} assumes the longest period in
-   * that case.
+   * Returns when a backup may tag a snapshot for expiration, or nothing if that depends on a
+   * snapshot that can't be read. The existing retention tag can extend the period, and so can a
+   * change of the cluster just before or after the snapshot. Costs up to three S3 requests.
    */
   public Optional<Instant> findExpiryTime(RetentionPeriod period, Optional<String> tag)
       throws IOException, InterruptedException {
@@ -115,38 +113,47 @@ public final class SnapshotExpiry {
     RetentionPeriod periodWithTag =
         tag.map(value -> period.extendedTo(RetentionTag.expiryTimeOf(value, storedAt, days)))
             .orElse(period);
-    Instant longestExpiryTime = periodWithTag.extendedToLongestTier(days).end();
-    return longestExpiryTime.isAfter(periodWithTag.end())
-        ? isAtClusterChange(period.snapshot())
-            .map(isAtChange -> isAtChange ? longestExpiryTime : periodWithTag.end())
-        : Optional.of(periodWithTag.end());
+    Instant normalEnd = periodWithTag.end();
+    Instant longestEnd = periodWithTag.extendedToLongestTier(days).end();
+    if (!longestEnd.isAfter(normalEnd)) {
+      return Optional.of(normalEnd);
+    }
+    return readWithNeighbors(period.snapshot())
+        .map(neighborhood -> hasClusterChange(neighborhood) ? longestEnd : normalEnd);
   }
 
   /**
-   * Returns whether a snapshot is the last one before a change of the cluster, such as a rebuild,
-   * or the first one after the change. Returns nothing if the snapshot or a neighbor is gone or
-   * can't be read.
+   * Returns the metadata of the older neighbor (if any), the snapshot and the newer neighbor, in
+   * that order, or nothing if one is gone or can't be read. The snapshot must not be the newest,
+   * whose period never ends and so needs no extension.
    */
-  private Optional<Boolean> isAtClusterChange(ListedSnapshot snapshot)
+  private Optional<List<BucketObject>> readWithNeighbors(ListedSnapshot snapshot)
       throws IOException, InterruptedException {
     List<ListedSnapshot> newestFirst = listing.snapshots();
     int index = newestFirst.indexOf(snapshot);
+    int olderIndex = Math.min(index + 1, newestFirst.size() - 1);
+    int newerIndex = index - 1;
     List<BucketObject> oldestFirst = new ArrayList<>();
-    for (int i = Math.min(index + 1, newestFirst.size() - 1); i >= index - 1; i--) {
+    for (int i = olderIndex; i >= newerIndex; i--) {
       Optional<BucketObject> object = findObject(newestFirst.get(i).name());
       if (object.isEmpty()) {
         return Optional.empty();
       }
       oldestFirst.add(object.get());
     }
-    // Check the cluster-change metadata of only this snapshot and its newer neighbor. The older
-    // neighbor's metadata describes an earlier change, between that neighbor and its predecessor.
-    return Optional.of(
-        oldestFirst.reversed().stream().limit(2).anyMatch(ObjectMetadata::hasClusterChangeMark)
-            || IntStream.range(1, oldestFirst.size())
-                .anyMatch(i ->
-                    ObjectMetadata.clusterChangedBetween(
-                        oldestFirst.get(i - 1), oldestFirst.get(i))));
+    return Optional.of(oldestFirst);
+  }
+
+  /** Returns whether the cluster changed, as in a rebuild, just before or after the snapshot. */
+  private static boolean hasClusterChange(List<BucketObject> oldestFirst) {
+    // A mark means that the cluster changed before the marked snapshot. So only the last two count:
+    // the older neighbor's mark is about an earlier change.
+    if (oldestFirst.reversed().stream().limit(2).anyMatch(ObjectMetadata::hasClusterChangeMark)) {
+      return true;
+    }
+    return IntStream.range(1, oldestFirst.size())
+        .anyMatch(
+            i -> ObjectMetadata.clusterChangedBetween(oldestFirst.get(i - 1), oldestFirst.get(i)));
   }
 
   private Optional<BucketObject> findObject(SnapshotName name)

@@ -17,7 +17,7 @@ public record SpareKeyStore(Bucket bucket) {
 
   /** Returns the S3 keys of the spare key files, oldest first. */
   public List<String> list() throws BucketException, InterruptedException {
-    return bucket.listFirstPage(prefix(), true).stream()
+    return bucket.listFirstPage(prefix(), /* isRecursive= */ true).stream()
         .filter(key -> key.endsWith(".json"))
         .toList();
   }

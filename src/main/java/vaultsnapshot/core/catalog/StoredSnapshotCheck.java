@@ -95,7 +95,7 @@ public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongCons
       receipt.ifPresent(expected -> problems.addAll(differences(expected, verified)));
     });
     Optional<String> oldPrefix = receipt.flatMap(expected -> oldPrefix(objectVersion, expected));
-    // Another prefix always causes one problem, so everything else matches.
+    // A moved snapshot always has the problem of a different key. If that is all, it is intact.
     if (oldPrefix.isPresent() && problems.size() == 1) {
       problems.set(
           0,

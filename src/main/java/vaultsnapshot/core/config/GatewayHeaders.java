@@ -38,21 +38,23 @@ public record GatewayHeaders(Map<String, Secret> valuesByName) {
    */
   public static GatewayHeaders read(String settingName, String text, InputProblems problems) {
     Optional<JsonObject> json = Json.parseHandWritten(text);
-    Optional<String> problem =
-        json.isEmpty()
-            ? Optional.of(
-                "isn't a JSON object, or has a duplicate header. Use a value such as {\"CF-Access-Client-Id\": \"...\"}")
-            : json.get().keySet().stream()
-                .flatMap(name -> findProblem(name, Json.text(json.get(), name)).stream())
-                .findFirst();
-    if (problem.isPresent()) {
-      problems.add(settingName, problem.get());
+    if (json.isEmpty()) {
+      problems.add(
+          settingName,
+          "isn't a JSON object, or has a duplicate header. Use a value such as {\"CF-Access-Client-Id\": \"...\"}");
       return NONE;
     }
+
     Map<String, Secret> headers = new LinkedHashMap<>();
-    json.orElseThrow()
-        .asMap()
-        .forEach((name, value) -> headers.put(name, new Secret(value.getAsString().strip())));
+    for (String name : json.get().keySet()) {
+      Optional<String> value = Json.text(json.get(), name);
+      Optional<String> problem = findProblem(name, value);
+      if (problem.isPresent()) {
+        problems.add(settingName, problem.get());
+        return NONE;
+      }
+      headers.put(name, new Secret(value.orElseThrow().strip()));
+    }
     return new GatewayHeaders(headers);
   }
 

@@ -6,7 +6,7 @@ import java.util.Optional;
 import vaultsnapshot.core.errors.InputProblems;
 
 /**
- * What the user has configured for connections to Vault, but has no effect. That may explain why
+ * The connection settings that the user has made, but this client can't use. They may explain why
  * {@code vault} connects, and this client doesn't.
  *
  * @param skippedCaCertificates a description of each CA certificate that Java can't parse
@@ -32,7 +32,7 @@ public record IgnoredSettings(
     return sentences;
   }
 
-  /** Returns a warning for each skipped CA, which may be the one that Vault uses next. */
+  /** Returns a warning for each skipped CA, because Vault's next certificate may depend on it. */
   public List<String> caWarnings() {
     return skippedCaCertificates.stream()
         .map(

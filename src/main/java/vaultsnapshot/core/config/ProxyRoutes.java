@@ -16,7 +16,7 @@ public final class ProxyRoutes extends DefaultRoutePlanner {
   private final ProxySettings httpProxy;
 
   public ProxyRoutes(ProxySettings httpsProxy, ProxySettings httpProxy) {
-    super(null);
+    super(/* schemePortResolver= */ null);
     this.httpsProxy = httpsProxy;
     this.httpProxy = httpProxy;
   }

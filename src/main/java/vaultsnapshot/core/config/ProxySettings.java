@@ -79,7 +79,8 @@ public record ProxySettings(
           && uri.getHost() != null
           && !SecretLookalikes.isToken(uri.getHost())
           && uri.getPort() <= 65_535) {
-        int port = uri.getPort() >= 0 ? uri.getPort() : isSocks ? 1080 : 80;
+        int defaultPort = isSocks ? 1080 : 80;
+        int port = uri.getPort() >= 0 ? uri.getPort() : defaultPort;
         return new ProxySettings(
             Optional.of(
                 URI.create((isSocks ? SOCKS_SCHEME : "http") + "://" + uri.getHost() + ":" + port)),
@@ -90,8 +91,7 @@ public record ProxySettings(
                 .map(environment.problems()::displayNameOf));
       }
     } catch (URISyntaxException unreadable) {
-      // Continue to the error message below. It doesn't quote the URL, which can contain a
-      // password.
+      // The error message below doesn't quote the URL, which can contain a password.
     }
     environment
         .problems()
@@ -142,6 +142,7 @@ public record ProxySettings(
     return name.equals("*")
         || name.equals(host)
         || host.equals("[" + name + "]")
+        // Each of example.com, .example.com and *.example.com matches the subdomains.
         || host.endsWith(name.replaceFirst("^\\*?\\.?", "."));
   }
 

@@ -26,7 +26,7 @@ public record Settings(
         ProxySettings.read(environment, "HTTPS_PROXY"));
   }
 
-  /** Reads the settings for a backup that the CLI takes, which supports more proxies. */
+  /** Reads the settings for a backup that the CLI takes, which also supports SOCKS proxies. */
   public static Settings readForCli(Environment environment) {
     List<URI> addresses = VaultAddressParser.read(environment);
     return read(environment, addresses, ProxySettings.readForCli(environment, addresses));

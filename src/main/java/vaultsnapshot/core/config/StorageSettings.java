@@ -39,11 +39,11 @@ public record StorageSettings(
     this(
         bucket,
         cluster,
-        Optional.empty(),
+        /* parentPrefix= */ Optional.empty(),
         usesPathStyle,
-        Optional.empty(),
-        false,
-        Optional.empty());
+        /* kmsKeyArn= */ Optional.empty(),
+        /* onlyAdministratorsDelete= */ false,
+        /* retentionDays= */ Optional.empty());
   }
 
   public static boolean isValidClusterName(String name) {

@@ -85,7 +85,8 @@ public final class VaultAddressParser {
     rejectIf(!isHttp && !scheme.equals("https"), "is not https");
     rejectIf(isHttp && !isLoopback(uri), "uses http (unencrypted)");
     String portDigits = Optional.ofNullable(authority.group(2)).orElse("");
-    int port = portDigits.isEmpty() ? isHttp ? 80 : 443 : Integer.parseInt(portDigits);
+    int defaultPort = isHttp ? 80 : 443;
+    int port = portDigits.isEmpty() ? defaultPort : Integer.parseInt(portDigits);
     rejectIf(port == 0 || port > 65_535, "has a port out of range");
     return URI.create(
         scheme + "://" + authority.group(1).toLowerCase(Locale.ROOT) + ":" + port + path);

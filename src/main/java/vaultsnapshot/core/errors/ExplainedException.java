@@ -15,12 +15,12 @@ public class ExplainedException extends IOException {
 
   /** Creates a failure that another attempt can't fix. */
   public ExplainedException(String message) {
-    this(message, false, null);
+    this(message, /* canRetry= */ false, null);
   }
 
   /** Creates a failure that another attempt can't fix. */
   public ExplainedException(String message, Throwable cause) {
-    this(message, false, cause);
+    this(message, /* canRetry= */ false, cause);
   }
 
   protected ExplainedException(String message, boolean canRetry, @Nullable Throwable cause) {

@@ -14,7 +14,8 @@ import vaultsnapshot.core.text.Json;
 /**
  * Parses the JSON of a Lambda event into AWS's {@code ScheduledEvent}. That class silently drops
  * unknown top-level keys, so this parser first moves the function's own keys into {@code detail},
- * and rejects unknown keys. Without this, a misspelled key would start an ordinary backup.
+ * and rejects unknown keys, except in a schedule's event. Without this, a misspelled key would
+ * start an ordinary backup.
  *
  * @param detailKeys the keys of the event's detail object, such as "action", which are also
  *     accepted at the top level

@@ -13,7 +13,7 @@ public final class AlreadyCommittedException extends BucketException {
                 settings.s3Url(existing.key()),
                 existing.runId().orElse("unknown"),
                 existing.sizeBytes()),
-        false,
+        /* canRetry= */ false,
         cause);
     this.existing = existing;
   }

@@ -86,8 +86,7 @@ public record BucketConfiguration(Bucket bucket) {
           .flatMap(rule -> Stream.ofNullable(rule.applyServerSideEncryptionByDefault()))
           .findFirst();
     } catch (BucketException unreadable) {
-      // Ignore this failure, so that the caller reports the 403 of its own request, which is more
-      // useful.
+      // The caller then reports why its upload was denied, which is more useful.
       return Optional.empty();
     }
   }

@@ -7,9 +7,8 @@ import vaultsnapshot.core.errors.ExplainedException;
 
 /** A failed request to S3. */
 public class BucketException extends ExplainedException {
-  /** Creates a failure that another attempt can't fix. */
   BucketException(String message) {
-    this(message, false, null);
+    this(message, /* canRetry= */ false, null);
   }
 
   BucketException(String message, boolean canRetry, @Nullable Throwable cause) {
@@ -21,11 +20,11 @@ public class BucketException extends ExplainedException {
    * own retries are already over, so retrying an upload means sending all its parts again.
    */
   static BucketException retryable(String message) {
-    return new BucketException(message, true, null);
+    return new BucketException(message, /* canRetry= */ true, null);
   }
 
   static BucketException retryable(String message, Throwable cause) {
-    return new BucketException(message, true, cause);
+    return new BucketException(message, /* canRetry= */ true, cause);
   }
 
   /** Returns whether a policy may have rejected an upload for not naming a KMS key. */

@@ -73,17 +73,13 @@ public record DeletedVersions(Bucket bucket) {
     if (Boolean.TRUE.equals(originalVersion.isLatest())) {
       return Optional.empty();
     }
+    String key = bucket.withoutParentPrefix(originalVersion.key());
     Instant storedAt = originalVersion.lastModified();
     return Stream.concat(
             versionsNewestFirst.reversed().stream().skip(1).map(ObjectVersion::lastModified),
             markerTimes.stream().filter(time -> !time.isBefore(storedAt)))
         .min(Comparator.naturalOrder())
-        .map(time ->
-            new DeletedObject(
-                bucket.withoutParentPrefix(originalVersion.key()),
-                originalVersion.versionId(),
-                storedAt,
-                time));
+        .map(deletedAt -> new DeletedObject(key, originalVersion.versionId(), storedAt, deletedAt));
   }
 
   /** Returns empty if S3 has permanently removed the original version since it was listed. */

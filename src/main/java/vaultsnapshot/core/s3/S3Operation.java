@@ -18,6 +18,7 @@ public enum S3Operation {
   LIST_UPLOADS("ListMultipartUploads", "s3:ListBucketMultipartUploads"),
   GET_TAGS("GetObjectTagging", "s3:GetObjectTagging"),
   PUT_TAGS("PutObjectTagging", "s3:PutObjectTagging"),
+  // readsBucketSettings() covers the range from here to GET_POLICY.
   GET_VERSIONING("GetBucketVersioning", "s3:GetBucketVersioning"),
   GET_PUBLIC_ACCESS("GetPublicAccessBlock", "s3:GetBucketPublicAccessBlock"),
   GET_LIFECYCLE("GetBucketLifecycleConfiguration", "s3:GetLifecycleConfiguration"),

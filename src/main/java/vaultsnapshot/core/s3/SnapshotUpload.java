@@ -102,8 +102,9 @@ public final class SnapshotUpload extends OutputStream {
   }
 
   /**
-   * Completes the multipart upload, which makes the snapshot visible. S3 refuses if the uploaded
-   * bytes don't have the given size and checksum.
+   * Completes the multipart upload, which makes the snapshot visible. Call {@link
+   * #sendRemainingParts} first. S3 refuses if the uploaded bytes don't have the given size and
+   * checksum.
    *
    * <p>If the request fails, for example because S3's response is lost or the S3 key already
    * exists, this method looks the object up with a HEAD request. The object's size, checksum and
@@ -136,8 +137,8 @@ public final class SnapshotUpload extends OutputStream {
           metadata,
           BucketObject.STANDARD_STORAGE_CLASS,
           BucketObject.Availability.READABLE,
-          Optional.empty(),
-          Optional.empty());
+          /* replicationStatus= */ Optional.empty(),
+          /* storedAt= */ Optional.empty());
     } catch (BucketException failure) {
       return resolveFailedCommit(failure, sizeBytes, crc32c, deadline);
     }
@@ -146,7 +147,7 @@ public final class SnapshotUpload extends OutputStream {
   /**
    * Tests that a CompleteMultipartUpload request reaches the object store, is permitted, and has
    * only headers that the store supports. The request lists a part that doesn't exist, so that it
-   * stores nothing.
+   * stores nothing. Call {@link #sendRemainingParts} first.
    */
   public void testCommit() throws IOException, InterruptedException {
     CompletedPart missingPart =

@@ -7,14 +7,14 @@ package vaultsnapshot.core.s3;
  */
 public final class UnclearCommitException extends BucketException {
   UnclearCommitException(BucketException commitFailure) {
-    super(commitFailure.getMessage(), true, commitFailure);
+    super(commitFailure.getMessage(), /* canRetry= */ true, commitFailure);
   }
 
   UnclearCommitException(BucketException commitFailure, BucketException lookupFailure) {
     super(
         "It is unclear whether the snapshot was stored, because two S3 requests failed. (1) Finishing the upload: %s. (2) Checking whether the snapshot exists: %s"
             .formatted(commitFailure.getMessage(), lookupFailure.getMessage()),
-        true,
+        /* canRetry= */ true,
         commitFailure);
     addSuppressed(lookupFailure);
   }

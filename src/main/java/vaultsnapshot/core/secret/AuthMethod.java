@@ -36,7 +36,7 @@ enum AuthMethod {
     return Stream.of(values()).filter(method -> method.id().equals(name)).findFirst();
   }
 
-  /** Returns the method that a secret's keys imply. The default is aws, which needs none. */
+  /** Returns the first method that a secret's keys imply. The default is aws, which needs none. */
   static AuthMethod infer(Predicate<String> hasKey) {
     return Stream.concat(
             Stream.of(values()).filter(method -> method.selectingKeys.stream().anyMatch(hasKey)),

@@ -29,8 +29,14 @@ import vaultsnapshot.core.text.Json;
 /**
  * Parses the JSON of a cluster's Secrets Manager secret. If a value is missing or invalid, the
  * reader records a problem and continues with an empty value, so that it finds all problems.
+ *
+ * <p>Each {@code consume} method marks its keys as read. The keys that remain once all settings are
+ * consumed are the unknown ones.
  */
 final class ClusterSecretReader {
+
+  /** Lets the reader continue after a problem that leaves the auth method unknown. */
+  private static final Login PLACEHOLDER_LOGIN = new Login.Token(new Secret(""));
 
   private static final String HEADER_VALUE_PATTERN = "[!-~]+";
 
@@ -46,10 +52,14 @@ final class ClusterSecretReader {
   /** The keys that haven't been read yet: from the normalized key to the user's spelling. */
   private final Map<String, String> unreadKeys = new LinkedHashMap<>();
 
+  /** The keys that were looked up, present or not, in their documented spelling. */
+  private final Set<String> requestedKeys = new TreeSet<>();
+
+  /** The normalized keys whose values are null or blank. */
+  private final Set<String> blankKeys = new HashSet<>();
+
   private final UnaryOperator<String> displayNameOf;
   private final InputProblems problems;
-  private final Set<String> requestedKeys = new TreeSet<>();
-  private final Set<String> blankKeys = new HashSet<>();
 
   private ClusterSecretReader(UnaryOperator<String> displayNameOf, InputProblems problems) {
     this.displayNameOf = displayNameOf;
@@ -59,6 +69,7 @@ final class ClusterSecretReader {
   /** Parses the secret's JSON. Use the result only if {@code problems} is empty. */
   static ClusterSecret read(
       String text, UnaryOperator<String> displayNameOf, InputProblems problems) {
+    ClusterSecretReader reader = new ClusterSecretReader(displayNameOf, problems);
     Optional<JsonObject> json = Json.parseHandWritten(text);
     if (json.isEmpty()) {
       problems.add(
@@ -67,45 +78,45 @@ final class ClusterSecretReader {
                   .map("has a JSON syntax error near "::concat)
                   .orElse("isn't a JSON object, or has a duplicate key")
               + ". Use a value such as {\"role_id\": \"...\", \"secret_id\": \"...\"}. Store it from a file, because some shells strip the quotes");
+      return reader.consumeConnectionSettings(PLACEHOLDER_LOGIN);
     }
-    ClusterSecretReader reader = new ClusterSecretReader(displayNameOf, problems);
-    json.ifPresent(object -> object.entrySet().forEach(reader::addMember));
-    return json.isEmpty()
-        ? reader.readSecretWithLogin(new Login.Token(new Secret("")))
-        : reader.readSecret();
+
+    json.get().entrySet().forEach(reader::addMember);
+    return reader.readSecret();
   }
 
-  /**
-   * Stores one member of the secret's JSON under its normalized key. Null and blank values count as
-   * absent, because Terraform writes them for unset values.
-   */
+  /** Null and blank values count as absent, because Terraform writes them for unset values. */
   private void addMember(Map.Entry<String, JsonElement> member) {
-    String key = normalize(member.getKey());
-    JsonElement value = member.getValue();
-    if (value.isJsonPrimitive()) {
-      value = new JsonPrimitive(value.getAsString());
-    } else if (value.isJsonObject() && key.equals("headers")) {
-      value = new JsonPrimitive(value.toString());
-    } else if (value.isJsonArray() && ARRAY_VALUED_KEYS.contains(key)) {
-      value =
-          new JsonPrimitive(
-              value.getAsJsonArray().asList().stream()
-                  .map(item -> item.isJsonPrimitive() ? item.getAsString() : item.toString())
-                  .collect(Collectors.joining(",")));
-    }
-    if (OBSOLETE_KEYS.contains(member.getKey())) {
+    String spelling = member.getKey();
+    if (OBSOLETE_KEYS.contains(spelling)) {
       return;
     }
+
+    String key = normalize(spelling);
+    JsonElement value = toStringIfAllowed(key, member.getValue());
     if (value.isJsonNull() || (value.isJsonPrimitive() && value.getAsString().isBlank())) {
       blankKeys.add(key);
       return;
     }
-    if (SecretKeyNames.isKnown(member.getKey()) && json.has(key) && !json.get(key).equals(value)) {
-      problems.add(
-          safeDisplayName(member.getKey()), "is set twice, with different values. Remove one");
+    if (SecretKeyNames.isKnown(spelling) && json.has(key) && !json.get(key).equals(value)) {
+      problems.add(safeDisplayName(spelling), "is set twice, with different values. Remove one");
     }
     json.add(key, value);
-    unreadKeys.put(key, member.getKey());
+    unreadKeys.put(key, spelling);
+  }
+
+  private static JsonElement toStringIfAllowed(String key, JsonElement value) {
+    if (value.isJsonPrimitive()) {
+      return new JsonPrimitive(value.getAsString());
+    } else if (value.isJsonObject() && key.equals("headers")) {
+      return new JsonPrimitive(value.toString());
+    } else if (value.isJsonArray() && ARRAY_VALUED_KEYS.contains(key)) {
+      return new JsonPrimitive(
+          value.getAsJsonArray().asList().stream()
+              .map(item -> item.isJsonPrimitive() ? item.getAsString() : item.toString())
+              .collect(Collectors.joining(",")));
+    }
+    return value;
   }
 
   private String safeDisplayName(String key) {
@@ -121,7 +132,8 @@ final class ClusterSecretReader {
         consumeText("method")
             .map(name -> name.toLowerCase(Locale.ROOT))
             .orElseGet(() -> AuthMethod.infer(this::hasKey).id());
-    ClusterSecret secret = readSecretWithLogin(consumeLogin(method));
+    ClusterSecret secret = consumeConnectionSettings(consumeLogin(method));
+
     List<String> unknownKeyNames = new ArrayList<>();
     for (String key : unreadKeys.values()) {
       if (SecretKeyNames.isCommentKey(key)) {
@@ -173,32 +185,43 @@ final class ClusterSecretReader {
     }
   }
 
-  private ClusterSecret readSecretWithLogin(Login login) {
+  private ClusterSecret consumeConnectionSettings(Login login) {
     Pem.Bundle caBundle =
         consumeText("ca_cert")
             .map(pem -> Pem.parseCaBundle(displayNameOf.apply("ca_cert"), pem, problems))
             .orElse(Pem.Bundle.EMPTY);
-    return new ClusterSecret(
-        login,
-        caBundle.certificates(),
-        new IgnoredSettings(caBundle.skipReasons(), Optional.empty(), List.of()),
-        // Drop the dot of a fully qualified name, which neither SNI nor certificates contain.
+    Optional<String> tlsServerName =
         consumeText(
                 "tls_server_name", "[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?\\.?", "a host name")
-            .map(name -> name.replaceFirst("\\.$", "")),
+            // Drop the dot of a fully qualified name, which neither SNI nor certificates contain.
+            .map(name -> name.replaceFirst("\\.$", ""));
+    List<HostPattern> allowedHosts =
         consumeText("allowed_hosts").stream()
             .flatMap(hosts -> Stream.of(hosts.split(",")))
             .flatMap(host ->
                 HostPattern.read(displayNameOf.apply("allowed_hosts"), host.strip(), problems)
                     .stream())
-            .toList(),
-        consumeClientCertificate(login instanceof Login.Cert),
+            .toList();
+    Optional<ClientCertificate> clientCertificate =
+        consumeClientCertificate(/* isRequired= */ login instanceof Login.Cert);
+    GatewayHeaders headers =
         consumeText("headers")
-            .map(headers -> GatewayHeaders.read(displayNameOf.apply("headers"), headers, problems))
-            .orElse(GatewayHeaders.NONE),
-        // Keep this argument last, because evaluating the arguments above removes the keys that
-        // they read from the map "unused".
-        unreadKeys.values().stream().map(this::safeDisplayName).toList());
+            .map(text -> GatewayHeaders.read(displayNameOf.apply("headers"), text, problems))
+            .orElse(GatewayHeaders.NONE);
+
+    List<String> unknownKeys = unreadKeys.values().stream().map(this::safeDisplayName).toList();
+    return new ClusterSecret(
+        login,
+        caBundle.certificates(),
+        new IgnoredSettings(
+            caBundle.skipReasons(),
+            /* emptyCaFile= */ Optional.empty(),
+            /* variableNames= */ List.of()),
+        tlsServerName,
+        allowedHosts,
+        clientCertificate,
+        headers,
+        unknownKeys);
   }
 
   private Optional<ClientCertificate> consumeClientCertificate(boolean isRequired) {
@@ -229,8 +252,9 @@ final class ClusterSecretReader {
     Optional<AuthMethod> known = AuthMethod.findByName(method);
     if (known.isEmpty()) {
       addProblem("method", "must be " + AuthMethod.describeChoices());
+      // Without a valid method, its credentials would all be reported as unused keys.
       unreadKeys.clear();
-      return new Login.Token(new Secret(""));
+      return PLACEHOLDER_LOGIN;
     }
     return switch (known.get()) {
       case TOKEN ->
@@ -262,7 +286,7 @@ final class ClusterSecretReader {
     };
   }
 
-  /** Returns the credentials that are blank, unless another key shows that aws is intended. */
+  /** Returns the blank credentials that caused the fallback to aws, for a failed login's error. */
   private List<String> blankCredentialKeys() {
     if (hasKey("method") || AuthMethod.AWS.keys().anyMatch(this::hasKey)) {
       return List.of();
@@ -284,6 +308,7 @@ final class ClusterSecretReader {
   }
 
   private String reportMissing(String key, String method) {
+    // If the key is present, its value is invalid, which has already been reported.
     if (!hasKey(key)) {
       addProblem(key, "is missing. The " + method + " auth method requires it");
     }

@@ -23,7 +23,7 @@ import vaultsnapshot.core.errors.InputProblems;
 import vaultsnapshot.core.text.Printable;
 
 /**
- * Reads and writes certificates and private keys in PEM (RFC 7468).
+ * Reads certificates and private keys in PEM (RFC 7468).
  *
  * <p>The reader tolerates common distortions. Line breaks may have become spaces, as after pasting
  * into an input field, or {@code \\n} or {@code \\r\\n}, as in JSON that was escaped twice. The
@@ -56,7 +56,8 @@ public final class Pem {
 
   /**
    * Parses a list of CAs, and skips those that Java can't parse. Go accepts more, such as a CA
-   * without a subject. Adds a problem if none remains, because no CAs would mean the public ones.
+   * without a subject. Adds a problem if none remains, because an empty list would make the client
+   * trust the public CAs.
    */
   public static Bundle parseCaBundle(String settingName, String pem, InputProblems problems) {
     Bundle bundle = parse(settingName, pem, problems);
@@ -148,6 +149,7 @@ public final class Pem {
     return Pattern.compile(begin + "(?:([^-]*)-----END " + blockLabel + "-----)?")
         .matcher(normalize(pem))
         .results()
+        // A block without its END line gets invalid base64, so that the decoder throws.
         .map(block -> Optional.ofNullable(block.group(1)).orElse("(no end)"))
         .map(base64 -> Base64.getDecoder().decode(base64.replaceAll("[\\s\\p{Z}]", "")))
         .toList();
@@ -155,6 +157,7 @@ public final class Pem {
 
   private static String normalize(String pem) {
     String text = pem.replaceAll("(\\\\+[rn])+", "\n");
+    // This is how the five dashes of a BEGIN line start in base64.
     return text.stripLeading().startsWith("LS0tLS1")
         ? new String(Base64.getMimeDecoder().decode(text), StandardCharsets.US_ASCII)
         : text;

@@ -42,6 +42,7 @@ final class Pkcs8 {
   static Optional<byte[]> wrapEcKey(byte[] key) {
     try {
       ByteBuffer fields = ByteBuffer.wrap(readElement(SEQUENCE, ByteBuffer.wrap(key)));
+      // Skip the version and the private key, to reach the curve.
       readElement(INTEGER, fields);
       readElement(OCTET_STRING, fields);
       return Optional.of(

@@ -34,12 +34,12 @@ public record Log(
 
   /** Returns a log that writes to {@code out} and never closes it. */
   public static Log to(PrintStream out, InstantSource clock) {
-    return new Log(out, clock, List.of(), false);
+    return new Log(out, clock, List.of(), /* isPlainText= */ false);
   }
 
   /** Returns a log for a terminal, which writes only warnings and errors, as plain sentences. */
   public static Log toTerminal(PrintStream out, InstantSource clock) {
-    return new Log(out, clock, List.of(), true);
+    return new Log(out, clock, List.of(), /* isPlainText= */ true);
   }
 
   /** Returns a log that adds these fields to every line. */

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** Formats counts and sizes in a consistent, human-readable form. */
+/** Formats counts, sizes and ages in a consistent, human-readable form. */
 public final class Amounts {
   private static final List<String> UNITS = List.of("kB", "MB", "GB", "TB");
 

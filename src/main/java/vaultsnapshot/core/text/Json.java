@@ -169,6 +169,7 @@ public final class Json {
   public static Optional<JsonObject> parseHandWritten(String text) {
     return parseObject(text, HAND_WRITTEN_PARSER)
         .or(() ->
+            // Wrap the string in an object, because parseObject reads only objects.
             parseObject("{\"text\":" + text + "}", HAND_WRITTEN_PARSER)
                 .flatMap(wrapper -> text(wrapper, "text"))
                 .flatMap(innerJson -> parseObject(innerJson, HAND_WRITTEN_PARSER)));
@@ -224,7 +225,7 @@ public final class Json {
     return arrayElements(object, name, JsonObject.class).toList();
   }
 
-  /** Returns the strings in the array at {@code name}, or an empty list if there is no array. */
+  /** Returns an array's strings, numbers and booleans as text. A missing array counts as empty. */
   public static List<String> texts(JsonObject object, String name) {
     return arrayElements(object, name, JsonPrimitive.class).map(JsonElement::getAsString).toList();
   }

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
  * on a terminal, and their line breaks could fake a prompt.
  */
 public final class Printable {
-  // The start of a character class for control characters, which the patterns below close. Its [^
-  // -~] part only speeds up matching, by ruling out printable ASCII first.
+  // The start of a character class for control characters, which the patterns below close.
+  // Its first part only speeds up matching, by ruling out printable ASCII.
   private static final String CONTROL_CLASS_START = "[[^ -~]&&[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]";
   private static final Pattern CONTROL_CHARACTER = Pattern.compile(CONTROL_CLASS_START + "]");
   private static final Pattern CONTROL_EXCEPT_LF_AND_TAB =
@@ -27,11 +27,15 @@ public final class Printable {
 
   /** Replaces line breaks and other control characters with JSON-style Unicode escapes. */
   public static String escapeLine(String text) {
-    return isPrintableAscii(text, false) ? text : escape(CONTROL_CHARACTER, text);
+    return isPrintableAscii(text, /* mayHaveLineBreaks= */ false)
+        ? text
+        : escape(CONTROL_CHARACTER, text);
   }
 
   public static String escapeKeepingLineBreaks(String text) {
-    return isPrintableAscii(text, true) ? text : escape(CONTROL_EXCEPT_LF_AND_TAB, text);
+    return isPrintableAscii(text, /* mayHaveLineBreaks= */ true)
+        ? text
+        : escape(CONTROL_EXCEPT_LF_AND_TAB, text);
   }
 
   /** Most text needs no escaping, and a loop detects that much faster than a regular expression. */
@@ -57,13 +61,11 @@ public final class Printable {
     if (SAFE_SHELL_WORD.matcher(text).matches()) {
       return text;
     }
-    return QUOTE_OR_CONTROL.matcher(text).find()
-        ? "$'"
-            + QUOTE_OR_CONTROL
-                .matcher(text.replace("\\", "\\\\"))
-                .replaceAll(Printable::toHexEscapes)
-            + "'"
-        : "'" + text + "'";
+    if (!QUOTE_OR_CONTROL.matcher(text).find()) {
+      return "'" + text + "'";
+    }
+    String escaped = text.replace("\\", "\\\\");
+    return "$'" + QUOTE_OR_CONTROL.matcher(escaped).replaceAll(Printable::toHexEscapes) + "'";
   }
 
   private static String toHexEscapes(MatchResult match) {

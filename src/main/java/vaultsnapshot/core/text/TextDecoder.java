@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.regex.Pattern;
 
 /**
- * Decodes text in the encodings that editors and Windows shells use. The text must begin with an
- * ASCII character.
+ * Decodes text in the encodings that editors and Windows shells use. The text must begin with a
+ * byte order mark or an ASCII character.
  */
 public final class TextDecoder {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
@@ -29,8 +29,8 @@ public final class TextDecoder {
 
   /** Encodes the text again instead of searching it for U+FFFD, which valid text can contain. */
   public static boolean isValid(byte[] bytes) {
-    return Arrays.equals(
-        new String(bytes, detectCharset(bytes)).getBytes(detectCharset(bytes)), bytes);
+    Charset charset = detectCharset(bytes);
+    return Arrays.equals(new String(bytes, charset).getBytes(charset), bytes);
   }
 
   /**

@@ -45,10 +45,8 @@ public record ElectionWait(InstantSource clock, Sleeper sleeper) {
   }
 
   /**
-   * Runs a search, and waits only if it finds a cluster without a leader. The user hears of a
-   * mistyped address or a sealed cluster at once.
-   *
-   * @param onWait runs once, when the wait begins
+   * Retries only if the first search finds a cluster without a leader, so that the user hears of a
+   * mistyped address or a sealed cluster at once. {@code onWait} runs once, when the wait begins.
    */
   public <T> T searchForCommand(Task<T> search, Runnable onWait)
       throws IOException, InterruptedException {

@@ -16,9 +16,7 @@ import vaultsnapshot.core.vault.http.VaultException;
 
 /** Retries a task after transient failures, with backoff. */
 public final class Retries {
-  /**
-   * Each request for a snapshot can make Vault read its whole database, so there are few retries.
-   */
+  /** Each snapshot request can make Vault read its whole database, so a run sends at most four. */
   public static final List<Duration> SNAPSHOT_DELAYS =
       List.of(Duration.ofSeconds(5), Duration.ofSeconds(15), Duration.ofSeconds(45));
 

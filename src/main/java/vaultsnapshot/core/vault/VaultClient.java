@@ -93,7 +93,7 @@ public final class VaultClient implements AutoCloseable {
     return new VaultClient(sender.withRateLimitWait(wait), awsSigner);
   }
 
-  /** Returns a copy of this client whose requests only the pinned node may receive, if any. */
+  /** With a pin, the copy sends its requests only to the pinned node. */
   public VaultClient pinnedTo(Optional<ActiveNodePin> pin) {
     return new VaultClient(sender.pinnedTo(pin), awsSigner);
   }
