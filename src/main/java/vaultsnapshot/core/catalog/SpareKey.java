@@ -84,9 +84,7 @@ public record SpareKey(
           .orElseThrow(() -> damagedError(field));
     }
 
-    /**
-     * Requires the canonical encoding, or else a changed character could decode to the same bytes.
-     */
+    /** Requires canonical base64, or else a changed character could decode to the same bytes. */
     String requireBase64(String field) throws ExplainedException {
       String value = requireText(field, BASE64_REGEX);
       if (value.length() % 4 != 0

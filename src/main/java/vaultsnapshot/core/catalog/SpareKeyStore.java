@@ -29,8 +29,7 @@ public record SpareKeyStore(Bucket bucket) {
   /** Stores a spare key, and returns the new object's S3 key. */
   public String add(SpareKey spareKey) throws BucketException, InterruptedException {
     String json = spareKey.toJson();
-    // Put a hash of the content in the S3 key, because two commands can run in the same second, and
-    // a spare key must never be overwritten.
+    // The hash keeps two commands that run in the same second from using the same S3 key.
     String key =
         "%s%s-%.8s.json"
             .formatted(

@@ -17,12 +17,7 @@ public record Environment(Map<String, String> variables, InputProblems problems)
         .filter(value -> !value.isEmpty());
   }
 
-  /**
-   * Returns a variable's value. If the variable is unset or blank, adds a problem and returns an
-   * empty string.
-   *
-   * @param description what the variable contains, such as "the name of the S3 bucket"
-   */
+  /** If the variable is unset or blank, adds a problem and returns an empty string. */
   public String textOrReportMissing(String name, String description) {
     return text(name)
         .orElseGet(() -> {

@@ -15,7 +15,6 @@ import java.util.Optional;
  *
  * @param proxy the proxy's address, without user name and password. Its scheme is http or socks5
  * @param credentials the user name and password for the proxy, separated by a colon
- * @param noProxyEntries the entries of {@code NO_PROXY}
  * @param vaultProxyVariable the Vault variable that names the proxy, if any. Such a proxy is used
  *     for all hosts, even for loopback
  */

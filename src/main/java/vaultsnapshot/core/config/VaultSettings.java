@@ -17,8 +17,6 @@ import java.util.Optional;
  *     {@code addresses}
  * @param clientCertificate the TLS client certificate, which some listeners and the cert auth
  *     method require
- * @param headers the extra HTTP headers that are sent with each request, for a gateway in front of
- *     Vault
  */
 public record VaultSettings(
     List<URI> addresses,

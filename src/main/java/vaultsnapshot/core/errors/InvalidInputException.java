@@ -3,10 +3,7 @@ package vaultsnapshot.core.errors;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Reports all problems in an input, such as the environment variables, the Lambda event or the
- * Secrets Manager secret. Retrying can't help.
- */
+/** Reports all problems in an input, such as the settings or the event. Retrying can't help. */
 public final class InvalidInputException extends ExplainedException {
   private final List<String> problems;
 

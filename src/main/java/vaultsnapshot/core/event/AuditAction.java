@@ -4,9 +4,6 @@ package vaultsnapshot.core.event;
 public enum AuditAction {
   /** Report the age of the newest scheduled snapshot. */
   AGE,
-  /**
-   * Run the backup audit: check all snapshots and the S3 bucket's settings, and download some
-   * snapshots to verify them.
-   */
+  /** Check all snapshots and the bucket's settings, and download some snapshots to verify them. */
   AUDIT
 }

@@ -72,10 +72,7 @@ record EventParser(
     return new ParsedEvent(event, isFromPipeline);
   }
 
-  /**
-   * Adds a problem if the event's sender may not trigger the function. Returns whether the sender
-   * is a pipeline: Step Functions, Terraform, or a custom EventBridge source.
-   */
+  /** Returns whether a pipeline sent the event. Reports a forbidden source, and unknown keys. */
   private boolean checkAndDetectPipeline(JsonObject event) {
     Optional<String> source = Json.text(event, "source");
     if (source.filter(SCHEDULE_SOURCES::contains).isPresent()) {

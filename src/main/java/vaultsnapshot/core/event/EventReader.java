@@ -54,8 +54,7 @@ public final class EventReader {
    * Reads an event of the backup function.
    *
    * <p>An event with a time and no label requests a scheduled snapshot, unless a pipeline such as
-   * Step Functions or Terraform sent it. Any other event requests a manual snapshot. If the event
-   * has no time, or is more than a day old, the snapshot is named after the current time.
+   * Step Functions or Terraform sent it. Any other event requests a manual snapshot.
    */
   public static BackupRequest readBackupRequest(
       String event, String requestId, Instant now, InputProblems problems) {

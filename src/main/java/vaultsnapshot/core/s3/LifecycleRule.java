@@ -19,8 +19,7 @@ import software.amazon.awssdk.services.s3.model.NoncurrentVersionExpiration;
  * @param expirationDays the age in days at which current versions expire
  * @param expiresCurrentVersions whether the rule expires current versions, after some days or at a
  *     date
- * @param expiresAnyVersions whether the rule expires any current or noncurrent versions, either
- *     after some days or at a date
+ * @param expiresAnyVersions whether it expires current or noncurrent versions
  * @param archivesObjects whether the rule moves objects to an archive storage class, in which they
  *     can't be read directly
  * @param abortUploadDays the age in days at which incomplete multipart uploads are aborted

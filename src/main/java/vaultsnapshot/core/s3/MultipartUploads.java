@@ -50,10 +50,7 @@ public record MultipartUploads(Bucket bucket) {
         bucket.s3()::createMultipartUpload);
   }
 
-  /**
-   * Uploads one part, and checks that S3 computed the same checksum for it. Each attempt has its
-   * own timeout, because an upload can hang.
-   */
+  /** Checks S3's checksum of the part. Each attempt has a timeout, because an upload can hang. */
   CompletedPart sendPart(String key, String uploadId, int partNumber, byte[] buffer, int length)
       throws BucketException, InterruptedException {
     String crc32c = Crc32c.base64Of(buffer, length);

@@ -20,11 +20,7 @@ final class PaginationGuard {
     this.settings = settings;
   }
 
-  /**
-   * Returns whether to request another page, and fails if that is needed but impossible.
-   *
-   * @param tokens the response's fields that say where the next page starts
-   */
+  /** Fails if the listing is truncated, but the tokens don't lead to a new page. */
   boolean hasNextPage(boolean isTruncated, @Nullable String... tokens) throws BucketException {
     List<String> nextTokens =
         Arrays.stream(tokens).map(token -> Objects.toString(token, "")).toList();

@@ -191,8 +191,7 @@ record S3ErrorHints(StorageSettings settings, Region region, S3Operation operati
           + settings.fullKey(settings.keyPrefix())
           + "*";
     }
-    // Suggest an s3:prefix condition only for ListObjectsV2. s3:ListBucketMultipartUploads doesn't
-    // support that condition key.
+    // s3:ListBucketMultipartUploads doesn't support the condition key s3:prefix.
     return operation == S3Operation.LIST
         ? bucketArn() + " (s3:prefix " + settings.fullKey(settings.keyPrefix()) + "*)"
         : bucketArn();

@@ -114,10 +114,7 @@ public final class Pem {
         skipReasons.stream().map(skipReason -> skipReason + " in " + settingName).toList());
   }
 
-  /**
-   * Parses an unencrypted private key in PKCS#8, PKCS#1 or SEC 1. If the PEM text has no such key,
-   * adds a problem and returns empty.
-   */
+  /** Parses an unencrypted key in PKCS#8, PKCS#1 or SEC 1, or adds a problem and returns empty. */
   public static Optional<PrivateKey> parsePrivateKey(
       String settingName, Secret pem, InputProblems problems) {
     Optional<PrivateKey> key = Optional.empty();

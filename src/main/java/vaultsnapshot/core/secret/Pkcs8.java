@@ -35,10 +35,7 @@ final class Pkcs8 {
     return wrap(encodeElement(SEQUENCE, RSA_ALGORITHM_ID), key);
   }
 
-  /**
-   * Converts the content of {@code BEGIN EC PRIVATE KEY} (RFC 5915). Returns empty unless the key
-   * names its curve.
-   */
+  /** Converts an {@code EC PRIVATE KEY} (RFC 5915). Returns empty unless it names its curve. */
   static Optional<byte[]> wrapEcKey(byte[] key) {
     try {
       ByteBuffer fields = ByteBuffer.wrap(readElement(SEQUENCE, ByteBuffer.wrap(key)));

@@ -67,9 +67,7 @@ public final class BackgroundOutputStream extends OutputStream {
         }));
   }
 
-  /**
-   * Returns the written buffer. A failed write stays queued, so that every later flush fails too.
-   */
+  /** Returns the written buffer. A failed write stays queued, so that later flushes fail too. */
   private byte[] awaitOldestWrite() throws IOException {
     try {
       byte[] freeBuffer = Task.await(pendingWrites.element());

@@ -104,10 +104,7 @@ public final class StagedFile extends OutputStream {
     }
   }
 
-  /**
-   * Fails unless the disk has room for this many more bytes. Writes call this as needed. Call it
-   * before you write content of known size, to fail early.
-   */
+  /** Writes call this as needed. Call it before you write content of known size, to fail early. */
   public void requireSpace(long bytes) throws IOException {
     long neededBytes = bytes + RESERVE_BYTES;
     long usableBytes = freeSpace.getAsLong();

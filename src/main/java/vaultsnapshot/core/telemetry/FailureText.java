@@ -15,10 +15,7 @@ final class FailureText {
 
   private FailureText() {}
 
-  /**
-   * Formats an exception, its causes and their suppressed exceptions as one line. Omits each
-   * exception whose message already appears in the line.
-   */
+  /** Formats the causes and their suppressed exceptions as one line, without repeated messages. */
   static String formatCauseChain(Throwable failure) {
     StringBuilder text = new StringBuilder();
     for (Throwable cause : Failures.causeChain(failure)) {

@@ -43,8 +43,7 @@ public record Metrics(Log log, String cluster) {
             "Namespace", NAMESPACE,
             "Dimensions", List.of(List.of(CLUSTER_DIMENSION)),
             "Metrics", values.keySet().stream().map(name -> Json.of("Name", name)).toList());
-    // Metrics are INFO lines, so the function's log level must include INFO. Otherwise Lambda drops
-    // the lines, and the metrics with them.
+    // Lambda drops these lines, and so the metrics, unless its log level includes INFO.
     JsonObject line = log.baseLine(Log.Level.INFO);
     line.add(
         "_aws", Json.of("Timestamp", log.clock().millis(), "CloudWatchMetrics", List.of(metrics)));

@@ -181,8 +181,7 @@ public final class Json {
     }
     try (JsonReader reader = gson.newJsonReader(new StringReader(text))) {
       reader.setNestingLimit(MAX_DEPTH);
-      // Parse into a Map, because only then does Gson reject duplicate keys. In a secret, a
-      // duplicate key would hide a mistake.
+      // Gson rejects duplicate keys only in a Map. In a secret, they would hide a mistake.
       Map<String, JsonElement> members =
           gson.fromJson(reader, new TypeToken<Map<String, JsonElement>>() {});
       JsonObject object = new JsonObject();

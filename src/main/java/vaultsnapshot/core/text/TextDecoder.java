@@ -42,10 +42,7 @@ public final class TextDecoder {
     return decode(text.getBytes(isMisread ? Charset.forName("windows-1252") : UTF_8));
   }
 
-  /**
-   * Detects the encoding from the first two bytes. UTF-16 text starts with a byte order mark, or
-   * with an ASCII character, one of whose two bytes is zero.
-   */
+  /** UTF-16 text starts with a byte order mark, or an ASCII character, which has a zero byte. */
   private static Charset detectCharset(byte[] bytes) {
     if (bytes.length >= 2 && (bytes[0] == 0 || bytes[0] == (byte) 0xFE)) {
       return UTF_16BE;

@@ -155,7 +155,6 @@ public final class VaultClient implements AutoCloseable {
    * before a restore.
    *
    * @return a copy of {@code node} with the higher of its previous index and the new index
-   * @throws VaultException if the node no longer leads the cluster
    */
   public ActiveNode requireStillActive(ActiveNode node)
       throws VaultException, InterruptedException {
