@@ -20,7 +20,8 @@ import vaultsnapshot.recovery.write.api.Policies;
 
 /**
  * Warns that undoing a {@code recover} or {@code undo} can widen the access of items that it
- * created, for example by removing a {@code deny} rule. Others need that change, so it is made.
+ * created, for example by removing a {@code deny} rule. The change is still made, because other
+ * users need it.
  */
 final class CreatedAccessWarning {
   /** The fields of a user, role or mapping that decide which policies a login gets. */

@@ -84,8 +84,8 @@ record FollowUpFinder(
   /** Returns whether the incident deleted this static role or rotated its password. */
   private boolean hasLostPassword(StoredItem role, boolean extendsToPresent) {
     if (extendsToPresent && !takesPartInMerge(role.id())) {
-      return false; // Unchanged roles get here too, and would look deleted because they aren't
-      // read.
+      // An unchanged role isn't in the states, so it would look deleted below.
+      return false;
     }
     StoredItem roleAfterIncident = states.after.items().get(role.id());
     return roleAfterIncident == null || !Repairs.hasSameLastRotation(role, roleAfterIncident);

@@ -102,7 +102,7 @@ final class ItemWritePlanner {
     return difference;
   }
 
-  /** If an existing policy's old text has expired, it stays with the API write, which says so. */
+  /** An expired policy is never written in a pause, because only the API write reports expiry. */
   private static boolean isUnexpiredPolicy(WantedWrite.Item wantedWrite) {
     return Policies.isPolicy(wantedWrite.namespace(), wantedWrite.item().path())
         && !wantedWrite.wantedOrCurrent().mainPart().orElseThrow().isExpiredAt(Instant.now());

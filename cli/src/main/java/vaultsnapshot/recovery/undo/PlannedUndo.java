@@ -66,7 +66,7 @@ public final class PlannedUndo implements PlannedRun<PlannedUndo> {
       CurrentClusterReader clusterReader,
       NewerSnapshotSearch newerSnapshotSearch) {}
 
-  /** Searches the snapshots from during the incident for newer states of deleted items. */
+  /** Searches the snapshots taken during the incident for newer copies of deleted items. */
   @FunctionalInterface
   public interface NewerSnapshotSearch {
     /** Returns the last snapshot that still has each mount or transit key, by the item's path. */

@@ -51,7 +51,7 @@ final class TouchedItems {
 
   private final TouchedStoredItems storedItems = new TouchedStoredItems();
 
-  /** The changed records that have such a format, or can't be recovered. */
+  /** The changed records that have a compare-only format, or can't be recovered. */
   private final Set<String> compareOnlyKeys = new HashSet<>();
 
   private final Set<String> auditDevicePrefixes = new HashSet<>();
@@ -131,7 +131,6 @@ final class TouchedItems {
             .toList();
   }
 
-  /** Identities and secrets are tested first, because they have their own readers. */
   void add(ParsedStorageKey parsedKey, Set<String> ids) {
     RecordFormat form = parsedKey.type().form();
     if (form == RecordFormat.IDENTITIES) {

@@ -156,7 +156,7 @@ final class VersionLossFinder {
     return limits.differ() && selection.selects(item) && !conflictingIds.contains(item.id());
   }
 
-  /** Checks the current metadata of every secret in one engine. Secrets are keyed by name. */
+  /** Checks every secret in one engine. {@code secretLimits} has only changed limits, by name. */
   private MergeResult searchEngine(
       NamespacedMount old,
       NamespacedMount currentMount,
@@ -264,7 +264,7 @@ final class VersionLossFinder {
         .orElse(time);
   }
 
-  /** Reports the removed versions that the older snapshot has. Ranges are keyed by storage key. */
+  /** Reports the removed versions that the older snapshot has. Ranges are by KV metadata key. */
   private List<UnrevertedChange> reportVersionsInOlderSnapshot(
       Map<String, RemovedRange> removedRanges) throws IOException {
     List<UnrevertedChange> unrevertedChanges = new ArrayList<>();

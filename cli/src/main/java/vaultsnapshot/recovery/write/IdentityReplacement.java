@@ -18,7 +18,6 @@ record IdentityReplacement(IdentityStore currentIdentities, IdentityStore identi
   private static final Set<String> ID_FIELDS =
       Set.of("members", "parent_groups", Identity.ALIAS_IDS_FIELD);
 
-  /** Returns what replacing {@code current} takes away, and what it adds. */
   List<FieldDiff> compare(
       Identity current, Identity original, UnaryOperator<String> describeAlias) {
     List<FieldDiff> fields = new ArrayList<>();

@@ -37,7 +37,7 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
   /** OpenBao limits the number of JSON strings in a request. */
   private static final int PATHS_PER_REQUEST = 500;
 
-  /** An API path of a change. A write needs any one of the capabilities, and a read has none. */
+  /** The token needs any one of {@code writeCapabilities}, which is empty for a path only read. */
   private record Endpoint(String path, Set<String> writeCapabilities) {}
 
   @Override
@@ -47,7 +47,7 @@ public record LiveOperatorRights(DataApi api, SnapshotMounts older) implements O
 
   /**
    * Marks the writes that the token can't make yet, and those that may depend on them, as denied.
-   * Such a step is deferred: it follows the steps that could return the token's permissions.
+   * Such a step is deferred: it follows the steps that may restore the token's permissions.
    */
   @Override
   public List<WriteStep> markDeniedSteps(List<WriteStep> steps)

@@ -33,7 +33,7 @@ public record ApiItem(
 
   @FunctionalInterface
   public interface Comparer {
-    /** The path in the live mount differs from the item's name only with {@code --to}. */
+    /** The path is relative to the live mount. It is the item's name, except with {@code --to}. */
     LiveComparison compare(String targetPath) throws IOException, InterruptedException;
   }
 
