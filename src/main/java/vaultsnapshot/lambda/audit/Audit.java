@@ -329,7 +329,7 @@ public final class Audit {
     }
   }
 
-  /** With the snapshot's key as its subject, the problem would count as new every day. */
+  /** The subject is the prefix, because a snapshot's key would make the problem new every day. */
   private void reportUnrecognized(List<String> parts) {
     if (!parts.isEmpty()) {
       problems.add(

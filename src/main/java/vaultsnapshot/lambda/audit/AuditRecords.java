@@ -102,7 +102,7 @@ record AuditRecords(SnapshotCatalog catalog, SnapshotListing listing) {
     return catalog.keyPrefix() + "audit/";
   }
 
-  /** Returns the S3 keys of the sentinel object, which is dated 1970, and then of the records. */
+  /** Returns the S3 keys of the sentinel object (dated 1970) and the records, oldest first. */
   private List<String> recordKeys() {
     return listing.auditRecordKeys();
   }

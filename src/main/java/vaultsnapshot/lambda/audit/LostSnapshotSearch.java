@@ -188,7 +188,7 @@ record LostSnapshotSearch(
    */
   private List<String> searchAllRecentDeletions() throws IOException, InterruptedException {
     Instant searchStart = now.minus(LossCheck.REPORTING_PERIOD);
-    // S3 deletes a snapshot a few days after it is tagged, so the settings of that time apply.
+    // S3 can delete a snapshot days after it was tagged, so the settings of that time apply.
     Instant earliestTagTime = searchStart.minus(SnapshotExpiry.MAX_DELETION_LAG);
     RetentionHistory history = new RetentionHistory(catalog, listing);
     return new EarlyDeletions(catalog)

@@ -32,7 +32,7 @@ import vaultsnapshot.lambda.audit.AuditRecord.Postponed;
  * starts every read that it can, because earlier reads don't predict how long one takes.
  */
 final class ReadBackCheck {
-  // Audit records store a defect as text, and codeOf classifies it by its start. Don't reword it.
+  // Don't reword these: audit records store a defect as text, and codeOf matches its start.
   private static final String NOT_REPLICATED_PREFIX = "S3 failed to copy the snapshot";
   private static final String TOO_LARGE_PREFIX =
       "The backup audit can't verify snapshots of this size";

@@ -11,6 +11,7 @@ import vaultsnapshot.core.text.RecordJson;
  * The age of the newest scheduled snapshot.
  *
  * @param cluster the name from {@code CLUSTER_NAME}
+ * @param newest empty if the bucket has no snapshot
  * @param now when the bucket was listed
  */
 public record SnapshotAge(String cluster, Optional<Newest> newest, Instant now) {

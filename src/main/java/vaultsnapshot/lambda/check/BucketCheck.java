@@ -213,7 +213,7 @@ public record BucketCheck(Bucket bucket) {
     return rules.stream().flatMap(rule -> days.apply(rule).stream()).min(Integer::compareTo);
   }
 
-  /** Returns whether a rule with this action's {@code days} covers the cluster's whole prefix. */
+  /** Returns whether a rule sets {@code days} and covers the cluster's whole S3 prefix. */
   private boolean anyCoversPrefix(
       List<LifecycleRule> rules, Function<LifecycleRule, Optional<Integer>> days) {
     return rules.stream()

@@ -199,7 +199,7 @@ final class BucketPolicy {
 
   /** In an IAM pattern, {@code *} matches any text, and {@code ?} one character. */
   private static boolean matches(String pattern, String text) {
-    // This class writes every ARN's partition as a literal *, which any pattern's must match.
+    // Ignore the pattern's partition, because the ARNs in this class have * in its place.
     String anyPartition = pattern.replaceFirst("^arn:[^:]*:", "arn:*:");
     StringBuilder regex = new StringBuilder();
     for (String part : anyPartition.splitWithDelimiters("[*?]", 0)) {

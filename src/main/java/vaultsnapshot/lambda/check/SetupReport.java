@@ -10,11 +10,9 @@ import vaultsnapshot.core.text.RecordJson;
  * @param cluster the name from {@code CLUSTER_NAME}
  */
 public record SetupReport(String cluster, String toolVersion, List<Check> checks) {
-  /** The finding of a check that is skipped because there is no backup yet. */
   static final String NEEDS_BACKUP_MESSAGE =
       "This check needs a stored snapshot. Take a backup, then check again.";
 
-  /** The name of the check that asks Vault whether the token may read snapshots. */
   static final String CAPABILITY_CHECK_NAME = "snapshot capability";
 
   public enum Result {

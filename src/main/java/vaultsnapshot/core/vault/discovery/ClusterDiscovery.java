@@ -86,7 +86,7 @@ public final class ClusterDiscovery {
     return new ServingAddress(node.address(), node.seal());
   }
 
-  /** Returns the failure of each address that couldn't serve a backup even as the leader's. */
+  /** Returns the failure of each address that would be unusable even if its node were active. */
   public Map<URI, VaultException> findUnusableAddresses() throws InterruptedException {
     NodeSurvey survey = new NodeSurvey();
     readStatuses(addresses, survey);
@@ -147,6 +147,7 @@ public final class ClusterDiscovery {
         .orElseThrow(survey::noActiveNodeError);
   }
 
+  /** A rate limit can hide the leader, by rejecting its status requests. */
   private static boolean mayLackLeader(NodeSurvey survey) {
     return survey.hasReachedCluster() && !survey.hasLeader() && !survey.wasRateLimited();
   }

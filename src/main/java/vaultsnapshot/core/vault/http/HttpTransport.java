@@ -217,7 +217,6 @@ public final class HttpTransport implements Closeable {
         : ConnectionProgress.NONE;
   }
 
-  /** Returns whether the server has asked for a client certificate in a TLS handshake. */
   public boolean hasAskedForCertificate(URI address) {
     return addressesAskingForCertificate.contains(address);
   }

@@ -72,7 +72,7 @@ public sealed class VaultException extends ExplainedException {
     return isClientError(status);
   }
 
-  /** With 408, 460 and 499, gateways report a timeout or a closed connection instead. */
+  /** 408, 460 and 499 don't count: gateways use them for a timeout or a closed connection. */
   public static boolean isClientError(int status) {
     return status / 100 == 4 && status != 408 && status != 460 && status != 499;
   }
@@ -87,7 +87,7 @@ public sealed class VaultException extends ExplainedException {
     return this;
   }
 
-  /** Serves callers that know more about the cause. It is empty if the advice must be kept. */
+  /** Lets a caller give more specific advice. Empty if the advice must be kept. */
   public Optional<String> messageWithoutAdvice() {
     return Optional.ofNullable(messageWithoutAdvice);
   }

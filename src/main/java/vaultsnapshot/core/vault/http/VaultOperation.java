@@ -12,7 +12,8 @@ public enum VaultOperation {
   SEAL_STATUS("seal status", "sys/seal-status", "read"),
   INITIALIZE("initialization", "sys/init", "update"),
   LEADER("leader status", "sys/leader", "read"),
-  FORWARDING("forwarding to the leader", "sys/storage/raft/configuration", "read"), // A probe.
+  /** Tests whether a standby reaches the leader. */
+  FORWARDING("forwarding to the leader", "sys/storage/raft/configuration", "read"),
   LOGIN("login", "auth", "update"),
   CAPABILITIES("capabilities", "sys/capabilities-self", "update"),
   SNAPSHOT("snapshot", "sys/storage/raft/snapshot", "read"),

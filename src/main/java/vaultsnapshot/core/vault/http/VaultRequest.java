@@ -26,6 +26,7 @@ public record VaultRequest(
 
   /** Where a token came from, which selects the advice if Vault rejects it. */
   public enum TokenOrigin {
+    /** The CLI's user. */
     USER,
     /** The Secrets Manager secret. */
     SECRET,
@@ -87,7 +88,7 @@ public record VaultRequest(
         : redactedText;
   }
 
-  /** Removes whitespace too, so that a secret matches its JSON form after any escaping. */
+  /** Removes escapes and whitespace, so that a secret matches even after repeated JSON escaping. */
   private static String withoutEscapes(String text) {
     String decoded =
         UNICODE_ESCAPE

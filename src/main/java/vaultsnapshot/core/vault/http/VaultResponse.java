@@ -138,7 +138,6 @@ public record VaultResponse(
         : new VaultException(message);
   }
 
-  /** Takes a noun for the missing content, such as "seal status". */
   public VaultException missingContentError(String contentName) {
     return request.operation().missingContentError(address, contentName);
   }

@@ -40,7 +40,7 @@ public record TokenStatus(
     String entityId,
     List<String> policies,
     List<String> identityPolicies) {
-  /** Replaces a denied lookup. It reads as a token that has a parent and never expires. */
+  /** The placeholder if a token may not look itself up. It seems to have a parent and no expiry. */
   public static final TokenStatus UNKNOWN = fromJson(Json.of());
 
   private static final String PERIODIC_TOKEN_ADVICE =
