@@ -102,7 +102,7 @@ record RecoverySteps(
     return plan.orderedFor(new LiveOperatorRights(request.api(), older));
   }
 
-  /** Returns API writes that replace a pause, if it would only write roles that the API can. */
+  /** Returns API writes that replace the pause, or none unless it has only API-writable roles. */
   private RoleWrites findRoleWritesInsteadOfPause() throws IOException, InterruptedException {
     if (draft.pauseContent().isEmpty() || request.allows(RecoverOption.EXACT)) {
       return RoleWrites.NONE;
@@ -236,7 +236,7 @@ record RecoverySteps(
     return changes;
   }
 
-  /** A snapshot of the cluster is the better source, but only {@code --exact} justifies one. */
+  /** Counts from a snapshot of the cluster, which is better, but worth taking only for --exact. */
   private PolicyHolders policyHoldersIn(String namespace) throws IOException, InterruptedException {
     if (pausePlanner.hasReadCluster() || request.allows(RecoverOption.EXACT)) {
       return PolicyHolders.countIn(pausePlanner.currentMounts(), namespace);

@@ -42,13 +42,13 @@ public final class ApiSteps {
   /** Reads a step's items from the snapshot again, because there can be too many for memory. */
   @FunctionalInterface
   interface Reader {
-    /** Runs the action for each item, possibly in parallel. The writer tells which have failed. */
+    /** Runs the action for each item, possibly in parallel. The writer tracks the failed items. */
     void forEach(StepWriter writer, Action action) throws IOException, InterruptedException;
   }
 
   @FunctionalInterface
   interface Action {
-    /** Handles the item with this {@link PlanDraft} key. Each run of the task sends requests. */
+    /** Handles the item with this draft key. Each run of {@code compare} reads the cluster. */
     void run(String key, Task<LiveComparison> compare) throws IOException, InterruptedException;
   }
 

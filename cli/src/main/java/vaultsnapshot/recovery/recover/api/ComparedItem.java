@@ -28,7 +28,7 @@ final class ComparedItem implements WriteProbe {
   /** If this run enables the engine, the plan compared nothing, so the item must be missing. */
   private final boolean isInNewEngine;
 
-  /** What allows the write. In a new engine, it is empty until the item is found missing. */
+  /** The difference that allows the write. In a new engine, empty until the item is read. */
   private Optional<Difference> expectedDifference;
 
   private Difference lastDifference = Difference.MISSING;

@@ -84,7 +84,7 @@ final class KvVersionChooser implements KvSecretReader.SecretFilter {
     return versionlessSecrets;
   }
 
-  /** Such a secret has the same path as the engine's configuration. */
+  /** A secret named "config" has the same path as the engine's configuration. */
   boolean hasSecretNamedConfig() {
     return hasSecretNamedConfig;
   }

@@ -38,7 +38,7 @@ record StoredIssuer(
     @SerializedName("not_after_behavior") Optional<Long> notAfter,
     @SerializedName("revocation_signature_algorithm") Optional<Long> signature,
     Optional<Boolean> revoked) {
-  /** Any other field of an issuer's storage record is reported as unsupported. */
+  /** The recovered fields, and the computed ones. Any other is reported as unsupported. */
   private static final Set<String> KNOWN_FIELDS =
       Set.of(
           "name",
@@ -90,7 +90,7 @@ record StoredIssuer(
     certificate = certificate.strip();
   }
 
-  /** Returns the request body for the issuer's whole record, without {@code manual_chain}. */
+  /** Converts the issuer's storage record to a request body, without {@code manual_chain}. */
   JsonObject settings(JsonObject entry, boolean forOpenBao) {
     JsonObject urls = Json.objectOrEmpty(entry, "aia_uris");
     JsonObject settings =
@@ -150,7 +150,7 @@ record StoredIssuer(
         .filter(behavior -> !forOpenBao || !behavior.equals("always_enforce_err"));
   }
 
-  /** Vault lists the names in alphabetical order, and always includes {@code read-only}. */
+  /** Names a bit mask's usages as Vault does: sorted, and always with {@code read-only}. */
   private static String describeUsage(long usage) {
     return USAGE_NAMES.entrySet().stream()
         .filter(usageFlag -> ((usage | 1) & usageFlag.getKey()) != 0)

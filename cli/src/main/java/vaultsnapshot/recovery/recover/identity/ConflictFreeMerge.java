@@ -73,7 +73,7 @@ record ConflictFreeMerge(
   private Map<String, UnrevertedChange> conflictsOfRequested(MergedIdentities merged) {
     Map<String, UnrevertedChange> conflictsByMergedId = new HashMap<>();
     for (UnrevertedChange change : merged.mergeResult().unrevertedChanges()) {
-      // This reason only drops one membership, with a different identity of the same name.
+      // LINK_TO_NAMESAKE only drops one membership. The identity itself is still recovered.
       if (change.isFailure() && change.reason() != MergeSkipReason.LINK_TO_NAMESAKE) {
         conflictsByMergedId.putIfAbsent(change.item().id(), change);
       }

@@ -190,7 +190,7 @@ final class IdentityDecisions {
   /**
    * Adds decisions for the writes to other entities and groups, such as a child group, which stores
    * the link to its parent. Such a write gets its own plan entry only if it removes something: a
-   * group that only gains a member is named in that member's entry.
+   * group that only gains a member is named in that member's entry. Returns IDs by draft key.
    */
   private Map<String, Set<String>> addUnrequestedDecisions(
       Collection<List<WantedWrite.EntityOrGroup>> writesByIdentity, Set<String> requestedPaths) {

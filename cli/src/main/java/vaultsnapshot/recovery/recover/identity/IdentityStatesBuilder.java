@@ -56,7 +56,7 @@ final class IdentityStatesBuilder {
     }
   }
 
-  /** The state after the incident is the current one, so every difference counts as its result. */
+  /** Treats everything that differs from the snapshot as part of the incident. */
   ThreeStates toThreeStates(IdentityStore currentIdentities, IdentityMergeOptions options) {
     UnaryOperator<Identity> keepWritableParts =
         options.keepsOriginalIds() ? UnaryOperator.identity() : Identity::withOnlyApiWritableFields;

@@ -49,7 +49,7 @@ record IdentityWriteDescriber(
     if (outcome.replacesNamesakeOf(original)) {
       return difference.asRecreated();
     }
-    // The API can make a write that would need a pause to keep its IDs, but assigns new ones.
+    // A write that needs a pause to keep its IDs gets new ones through the API.
     boolean getsNewId = !keepsIds && writes.stream().anyMatch(IdentityRecords::needsPause);
     return getsNewId ? difference.withMark(Mark.GETS_NEW_ID) : difference;
   }

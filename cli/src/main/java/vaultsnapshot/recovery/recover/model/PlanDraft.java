@@ -33,8 +33,8 @@ import vaultsnapshot.recovery.snapshot.names.FullPath;
  * <p>An item's <em>key</em> is its path including the namespace, plus {@link #SHARED_PATH_SUFFIX}
  * if another item has the same path. {@link #pathOf} turns a key into a path.
  *
- * <p>Several threads can call compare, add, refuse and look up single items at the same time.
- * Everything else belongs to the planning thread.
+ * <p>Several threads can compare, add, refuse and look up decisions at the same time. Everything
+ * else, including the pause's content, belongs to the planning thread.
  */
 public final class PlanDraft {
   /** Tells apart two items at one path, such as KV's settings and a secret named "config". */

@@ -71,7 +71,7 @@ public record RequestedPath(String path, String target, boolean onlyPlace) {
     return part.asPrefix().path.startsWith(asPrefix().path);
   }
 
-  /** One entity or group could be a member of the other. */
+  /** Returns whether both are entities or groups, so that one could be a member of the other. */
   public boolean mayLinkTo(RequestedPath other) {
     return isIdentity() && other.isIdentity();
   }

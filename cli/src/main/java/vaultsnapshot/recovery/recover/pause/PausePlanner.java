@@ -120,7 +120,7 @@ public final class PausePlanner {
         .toList();
   }
 
-  /** Prefers this to the API if the mount was disabled, had data, and nothing blocks its path. */
+  /** Recovers a disabled mount whole, not through the API, if it had data and its path is free. */
   public void planWholeMountIfDisabled(NamespacedMount mount)
       throws IOException, InterruptedException {
     SnapshotMounts now = currentMounts();

@@ -67,7 +67,7 @@ public record PoliciesInPause(SnapshotMounts older, SnapshotMounts freshMounts) 
     return contents;
   }
 
-  /** Changes the policy's version, because OpenBao's check-and-set counter must not decrease. */
+  /** Keeps the current DataVersion, because OpenBao's check-and-set counter must not decrease. */
   private static byte[] serializeWithCurrentVersion(
       JsonObject wantedPolicy, Optional<byte[]> current) {
     current
