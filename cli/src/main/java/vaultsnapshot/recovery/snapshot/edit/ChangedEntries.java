@@ -71,7 +71,7 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
     removedKeys.add(key);
   }
 
-  /** Adds or replaces an entry without encrypting it, or removes it if the value is empty. */
+  /** Adds or replaces an entry without encrypting it. An absent value removes the entry. */
   void putRaw(String key, Optional<byte[]> value) {
     remove(key);
     if (value.isPresent()) {
@@ -111,7 +111,7 @@ final class ChangedEntries implements RewrittenArchive.EntryWriter {
     }
   }
 
-  /** An added entry also removes its key. Dropped tokens always come with removed leases. */
+  /** Every change removes a key: an added entry its own, and a dropped token its lease. */
   boolean isEmpty() {
     return removedKeys.isEmpty();
   }

@@ -102,7 +102,7 @@ public final class ConfigFileDeclarations {
         report);
   }
 
-  /** Removes the plugins that only one of the source and the target (this instance) declares. */
+  /** Removes the plugins declared in either the source's file or this one, but not in both. */
   void removeConflictingPlugins(OpenSnapshot snapshot, ChangedEntries changes, RewriteReport report)
       throws IOException {
     List<Plugin> sourcePlugins = readFrom(snapshot).plugins;

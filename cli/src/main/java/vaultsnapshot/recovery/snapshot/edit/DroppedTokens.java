@@ -102,9 +102,7 @@ final class DroppedTokens {
     }
   }
 
-  /**
-   * Adds the child in a key of the parent index, which is {@code sys/token/parent/PARENT/CHILD}.
-   */
+  /** A key of the parent index is {@code sys/token/parent/PARENT/CHILD}. */
   private void addIfParentDropped(String key, Set<Long> descendantHashes) {
     String parentKey = key.substring(0, key.lastIndexOf('/'));
     Optional<Long> child = coversKey(parentKey) ? hashIn(key) : Optional.empty();

@@ -47,7 +47,7 @@ public final class MergeTrustCheck {
     try (EntryReader reader = new EntryReader(older.archive().open())) {
       for (String prefix : EntryReader.inStoredOrder(prefixes)) {
         while (reader.next(prefix)) {
-          trustedKeyring.decrypt(reader.key(), reader.value()); // Throws if the key is foreign.
+          trustedKeyring.decrypt(reader.key(), reader.value()); // Only checks that it decrypts.
         }
       }
     } catch (DamagedArchiveException decryptionFailure) {

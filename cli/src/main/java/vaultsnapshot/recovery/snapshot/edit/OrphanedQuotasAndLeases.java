@@ -33,7 +33,7 @@ final class OrphanedQuotasAndLeases {
             .collect(Collectors.toMap(Map.Entry::getValue, Map.Entry::getKey));
   }
 
-  /** Records that a path such as {@code team/auth/ldap/} isn't restored. Call this first. */
+  /** Marks a path such as {@code team/auth/ldap/} as not restored, for the checks below. */
   void addLeftOut(String path) {
     leftOutPaths.add(path);
   }

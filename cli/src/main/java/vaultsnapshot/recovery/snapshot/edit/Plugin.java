@@ -57,7 +57,6 @@ public record Plugin(String name, String version) {
     return Printable.escapeLine((name.replaceFirst(".*?/", "") + " " + version).strip());
   }
 
-  /** The plugin catalog of a cluster. */
   @FunctionalInterface
   public interface Catalog {
     /** Returns a plugin's versions. An empty string stands for a built-in or unversioned one. */

@@ -17,7 +17,7 @@ record PluginRequirements(
     ChangedEntries changes,
     RewriteReport report) {
 
-  /** Reports the plugin of a mount or database connection. The report appends the paths. */
+  /** The path is that of the mount or database connection. The report appends it to a message. */
   void reportFor(Plugin usedPlugin, String path) throws IOException {
     Plugin plugin = withPinnedVersion(usedPlugin);
     Optional<String> binaryName =

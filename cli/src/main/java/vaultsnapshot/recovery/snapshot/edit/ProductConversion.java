@@ -41,7 +41,10 @@ final class ProductConversion {
   private static final Map<String, Integer> PLUGIN_TYPE_NUMBERS =
       Map.of("auth", 1, "database", 2, "secret", 3);
 
-  /** The period is long, so that no password rotates unexpectedly before the user sets one. */
+  /**
+   * Replaces a static role's rotation schedule. It is long, so that no password rotates
+   * unexpectedly before the user sets a period.
+   */
   private static final Duration FALLBACK_ROTATION_PERIOD = Duration.ofDays(365);
 
   private final ServerVersion targetVersion;

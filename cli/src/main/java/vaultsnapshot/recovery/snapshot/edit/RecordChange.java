@@ -18,7 +18,7 @@ public record RecordChange(
     String key,
     Optional<byte[]> before,
     Optional<byte[]> after) {
-  /** Returns whether the record is still as planned, or already has the content to write. */
+  /** Returns whether the record is unchanged since the plan, or already has the new content. */
   boolean appliesTo(Optional<byte[]> content) {
     return isSame(content, before) || isSame(content, after);
   }

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import vaultsnapshot.core.text.Printable;
 
-/** Lists what a rewritten snapshot changes for the target cluster, as one line per reason. */
+/** Lists what won't work in the target cluster as it did in the source, one line per reason. */
 public final class RewriteReport {
   private final Map<String, Set<String>> widenedAccess = new TreeMap<>();
   private final Map<String, Set<String>> externalRequirements = new TreeMap<>();
@@ -41,7 +41,6 @@ public final class RewriteReport {
     conversions.computeIfAbsent(change, _ -> new TreeSet<>()).add(path);
   }
 
-  /** Reports an ACL policy that the target can't parse, with the manual step that fixes it. */
   void addUnparsablePolicy(String task, String path) {
     addManualStep(task, path);
     unparsablePolicies.add(path);

@@ -127,7 +127,7 @@ public final class RewrittenArchive {
       metaJson = json.toString();
     }
     // Keep the server's time, because readers compare it with the times in the records. For
-    // example, with a later time, a secret ID issued after the snapshot would count as revived.
+    // example, a revert treats a secret ID as revived if it predates a backup that lacks it.
     ArchiveWriter.write(
         out, originalSnapshot.takenAt(), metaJson, stateBytes, content, target.sealKeys()::encrypt);
   }

@@ -17,18 +17,18 @@ import vaultsnapshot.recovery.snapshot.mounts.Mount;
 /**
  * The {@link ItemTable} rows for the built-in secrets engines, by {@link ItemTable#kindOf}.
  *
- * <p>A row has a regex for the storage key, and a template for the API path, in which {@code $0} is
- * the whole key. The first row that matches wins. Field names are separated by spaces, and a
- * repeated call adds more. Only the fields in {@code showing} are displayed with their values.
- * Credentials are what clients or external systems depend on, including the counters of key
- * versions. {@link RecordType} explains the other calls.
+ * <p>A row has a regex for the storage key below the mount, and a template for the API path, in
+ * which {@code $0} is that whole key. The first row that matches wins. Field names are separated by
+ * spaces, and a repeated call adds more. Values are hidden unless a call such as {@code showing}
+ * allows them. Credentials are what clients or external systems depend on, including the counters
+ * of key versions. {@link RecordType} explains the other calls.
  */
 final class EngineRows {
   /** The fields that change when an Azure engine or auth method rotates its root credentials. */
   static final String AZURE_ROTATED_FIELDS =
       "client_secret_key_id new_client_secret new_client_secret_key_id new_client_secret_created new_client_secret_expiration_date root_password_expiration_date";
 
-  /** Identify a connection's user and server. Each plugin has its own name for the address. */
+  /** A connection's user and server. Each plugin has its own field name for the address. */
   private static final String DATABASE_ACCOUNT_FIELDS =
       "connection_details.username connection_details.connection_url connection_details.url connection_details.host connection_details.hosts connection_details.port";
 

@@ -261,7 +261,7 @@ public final class Identity {
         storedMessage.withMessages(aliasesField(), aliases.map(Alias::storedMessage).toList()));
   }
 
-  /** Replaces any alias of the same auth method, because an entity can have only one. */
+  /** Replaces any alias of the same auth method, because an entity has only one per method. */
   public Identity withAlias(Alias alias) {
     Stream<Alias> otherAliases =
         aliases().stream().filter(other -> !other.accessor().equals(alias.accessor()));
@@ -333,7 +333,6 @@ public final class Identity {
     return withMessage(changedMessage);
   }
 
-  /** Returns the IDs of the entities that were merged into this one. */
   public List<String> mergedIds() {
     return isEntity() ? storedMessage.texts(EntityField.MERGED_ENTITY_IDS) : List.of();
   }
@@ -370,7 +369,7 @@ public final class Identity {
     return false;
   }
 
-  /** Returns a copy with only these MFA methods' secrets, each taken from the given entity. */
+  /** Replaces all MFA secrets. {@code sources} maps each method's ID to the entity to copy from. */
   public Identity withMfaSecrets(Map<String, Identity> sources) {
     List<ProtobufMessage> secrets = new ArrayList<>();
     sources.forEach(

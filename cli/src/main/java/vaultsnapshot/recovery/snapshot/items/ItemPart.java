@@ -122,7 +122,6 @@ public final class ItemPart {
         .toList();
   }
 
-  /** Returns the storage key of the data of this KV v2 secret's newest version. */
   public String currentVersionKey(String salt) {
     return versionKey(salt, Json.wholeNumber(fields, "version").orElse(0L));
   }

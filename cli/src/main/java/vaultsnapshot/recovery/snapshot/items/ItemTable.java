@@ -204,7 +204,7 @@ public final class ItemTable {
             .withRecreationRule(RecreationRule.ifFieldChanges("client_id")));
   }
 
-  /** Returns the first row of a mount kind that matches, or {@code UNKNOWN}. */
+  /** Returns the first matching row, or {@code UNKNOWN}. {@code mount} is a {@link #kindOf}. */
   public static RecordType findRow(String mount, String relativeKey) {
     for (RecordType row : ROWS.getOrDefault(mount, List.of())) {
       if (row.matches(relativeKey)) {

@@ -49,7 +49,7 @@ public record ParsedStorageKey(
     return type.relativePathOf(relativeKey);
   }
 
-  /** Returns the item's ID. If {@link #path} is incomplete, pass its rest from the content. */
+  /** The name is the end of the item's path that {@link #path} lacks, or empty if it lacks none. */
   public String itemId(String nameInContent) {
     return mountStoragePrefix + itemName() + nameInContent;
   }

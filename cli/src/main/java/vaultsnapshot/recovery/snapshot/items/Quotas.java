@@ -18,7 +18,7 @@ public final class Quotas {
     return mountPathOf(quota) + pathSuffixOf(quota);
   }
 
-  /** Returns a quota's namespace path and mount path. Both are empty for a global quota. */
+  /** Joins a quota's namespace and mount paths. Either can be empty, and both if it is global. */
   public static String mountPathOf(JsonObject quota) {
     return Json.text(quota, "namespace_path").filter(path -> !path.equals("root")).orElse("")
         + Json.text(quota, "mount_path").orElse("");

@@ -89,7 +89,7 @@ interface RecreationRule {
         .isBefore(Instant.parse(nextRotationTime.get()).plusNanos(verificationTtlNanos));
   }
 
-  /** An empty key ring doesn't count: OpenBao fills that of {@code default} only on first use. */
+  /** False if there were no keys: OpenBao fills the {@code default} key's ring on first use. */
   private static boolean sharesNoSigningKey(ItemPart earlier, ItemPart later) {
     List<String> earlierKeyIds = earlier.oidcKeyIds();
     return !earlierKeyIds.isEmpty() && Collections.disjoint(earlierKeyIds, later.oidcKeyIds());

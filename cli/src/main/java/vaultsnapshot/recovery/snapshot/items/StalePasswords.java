@@ -84,7 +84,7 @@ public final class StalePasswords {
     return Json.of("is_available", false).toString().getBytes(UTF_8);
   }
 
-  /** Returns the library accounts that still have a {@link #blockingCheckOut}. */
+  /** Returns the library accounts whose {@link #blockingCheckOut} still awaits a rotation. */
   public static Set<String> blockedAccounts(SnapshotMounts mounts, NamespacedMount mount)
       throws IOException {
     String prefix = mounts.storagePrefixOf(mount) + CHECK_OUT_PREFIX;

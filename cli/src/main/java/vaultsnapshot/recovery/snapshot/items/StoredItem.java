@@ -237,6 +237,7 @@ public final class StoredItem {
     return Collections.unmodifiableMap(records);
   }
 
+  /** The server changes these records on its own. An example is an OIDC key's public keys. */
   public Set<String> extraStorageKeys() {
     return Collections.unmodifiableSet(extraStorageKeys);
   }

@@ -176,6 +176,7 @@ public final class KvMetadata {
       return true;
     }
     Instant deletionTime = version.get().deletionTime();
+    // Allow one more second, because a snapshot's time is rounded to seconds.
     return !deletionTime.equals(Instant.EPOCH) && !deletionTime.isAfter(takenAt.plusSeconds(1));
   }
 
@@ -297,7 +298,7 @@ public final class KvMetadata {
         .filter(Instant.EPOCH::isBefore);
   }
 
-  /** Returns when the newest version was written or, if it was deleted by then, deleted. */
+  /** Returns the newest version's deletion time if that had passed, or else its creation time. */
   public Optional<Instant> changedAt(Instant takenAt) {
     return versions.stream()
         .max(Comparator.comparingLong(Version::number))
