@@ -60,8 +60,8 @@ public final class CaBundle {
       TrustManager[] managers = trustManagersWithJvmCas(cas);
       return Optional.of(() -> managers);
     } catch (InvalidInputException invalidInput) {
-      throw invalidInput; // This is an IOException too, but already has its own message.
-
+      // This is an IOException too, but already has its own message.
+      throw invalidInput;
     } catch (IOException | GeneralSecurityException unreadable) {
       throw new InvalidInputException(
           "Configuration error",

@@ -13,7 +13,7 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.TextDecoder;
 
 /**
- * The user's AWS config and credentials files. A missing or unreadable file counts as empty.
+ * The user's AWS config and credentials files. A missing or inaccessible file counts as empty.
  *
  * @param credentialsFile the profiles of the credentials file alone, whose access keys take
  *     precedence over the config file's

@@ -22,11 +22,11 @@ public record Interaction(
     EXCLUDE,
     /** Whether to replace a typed URL, API endpoint or glob with the path that it means. */
     CORRECT_PATH,
-    /** Whether to roll back to a KV version that the cluster still has, without unseal keys. */
+    /** Whether to roll back to a KV version that the cluster retains. It needs no unseal keys. */
     RETAINED_VERSION,
     /** Which fields or version of a KV secret to recover, if the user asks to choose. */
     FIELDS_OR_VERSION,
-    /** Whether to overwrite an item that the user typed exactly, without {@code --overwrite}. */
+    /** Whether to overwrite an item whose exact path was typed without {@code --overwrite}. */
     ASSUME_OVERWRITE,
     /** Whether to accept a pause (downtime), so that recreated items keep their original IDs. */
     PAUSE_TO_KEEP_IDS,

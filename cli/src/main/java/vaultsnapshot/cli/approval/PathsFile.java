@@ -44,7 +44,7 @@ public final class PathsFile {
 
   private static final Pattern ESCAPE = Pattern.compile("\\\\(?:x(\\p{XDigit}{2})|\\\\)");
 
-  /** Matches a further column, which starts with two spaces or a tab. */
+  /** Two spaces or a tab start the next column. One space may be part of the path. */
   private static final Pattern TRAILING_DETAILS = Pattern.compile("(\\h\\h|\\t).*");
 
   /** Matches one space, followed by {@code # comment}, {@code [pause]} or {@code ...}. */

@@ -229,7 +229,7 @@ public record PlanExecution(
     }
 
     RevertRecorder recorder = recorderFor(report, mountsOfSource(run));
-    // This takes the backup, and may prompt. The user can still cancel, so record the start after.
+    // The user can still cancel if the backup fails, so record the start only after this.
     boolean shouldProceed = recorder.begin(/* mayAsk= */ isOnTerminal);
     if (!shouldProceed) {
       return finish(report, RunResult.of(Status.CANCELLED));
@@ -290,7 +290,7 @@ public record PlanExecution(
         pausePlan.isPresent()
             ? pauseRunner(pausePlan.get(), pauseReport.orElseThrow(), recorder)
             : PauseWriter.NONE;
-    // Free the disk space only now, because nothing can be planned afterwards.
+    // Planning needs this snapshot, so its disk space can't be freed any earlier.
     run.plannedRun().deleteTemporarySnapshot();
     PlanRunner runner = runnerWithProgress(run);
     runRecord.trackWritesOf(runner);
@@ -367,7 +367,10 @@ public record PlanExecution(
     return result;
   }
 
-  /** A script may log only one of the two streams, and {@code --json} prints no text plan. */
+  /**
+   * Returns whether standard error should repeat the failures that the plan lists. A script may log
+   * only one of the two streams, and {@code --json} prints no text plan.
+   */
   private boolean shouldRepeatFailures() {
     return options.listsAll(context())
         && (options.hasJsonOption() || !context().layouts().shareDestination());

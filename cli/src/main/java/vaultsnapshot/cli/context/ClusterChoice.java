@@ -213,7 +213,7 @@ public final class ClusterChoice {
     return stack.flatMap(backupStack -> backupStack.account().profile());
   }
 
-  /** Returns nothing for a bucket other than the stack's, which uses the shell's AWS settings. */
+  /** Returns nothing unless the bucket is the stack's. Others use the shell's AWS settings. */
   public Optional<AwsAccount> accountOf(String bucket) {
     return stack
         .filter(backupStack -> backupStack.bucket().equals(bucket))

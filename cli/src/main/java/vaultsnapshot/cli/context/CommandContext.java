@@ -200,6 +200,7 @@ public record CommandContext(
     }
   }
 
+  /** Prints to standard error. */
   public void warn(String line) {
     flushPendingLines();
     layouts.err().println(err, line, Layout.Colour.YELLOW);
@@ -305,9 +306,7 @@ public record CommandContext(
     return copy(in, err, err, errLayouts, workingDirectory);
   }
 
-  /**
-   * Returns the name for suggested commands. The launcher passes a path if it isn't on the PATH.
-   */
+  /** Returns the CLI's name, or its path from the launcher script if it isn't on the PATH. */
   public static String programName() {
     return Printable.shellWord(System.getProperty("vaultsnapshot.program", "vault-snapshot"));
   }
@@ -320,9 +319,7 @@ public record CommandContext(
     return copy(in, out, err, newLayouts, workingDirectory);
   }
 
-  /**
-   * Redacts these secrets on standard error, and any in the variables that become part of paths.
-   */
+  /** On standard error, redacts these secrets, and any in variables that become part of paths. */
   public CommandContext withRedaction(SecretsInArguments secrets) {
     List<String> values =
         VARIABLES_PRINTED_IN_PATHS.stream().map(name -> variables.getOrDefault(name, "")).toList();
