@@ -48,12 +48,9 @@ public record DataApi(
 
   /** Returns the API at the session's active node, with the session's token. */
   public static DataApi of(VaultSession session, String namespace) {
-    return new DataApi(
-        session.vault().sender(),
-        session.node().address(),
-        session.token(),
-        namespace,
-        DEFAULT_TIMEOUT);
+    RequestSender sender = session.vault().sender();
+    URI node = session.node().address();
+    return new DataApi(sender, node, session.token(), namespace, DEFAULT_TIMEOUT);
   }
 
   /** Returns the API at the client's first configured address. */
@@ -67,7 +64,6 @@ public record DataApi(
         vault.sender(), address, VaultToken.fromUser(token), namespace, DEFAULT_TIMEOUT);
   }
 
-  /** Returns a copy whose paths are relative to the namespace {@code newNamespace}. */
   public DataApi inNamespace(String newNamespace) {
     return new DataApi(sender, node, token, newNamespace, timeout);
   }
@@ -86,23 +82,16 @@ public record DataApi(
     return sender.transport().parallelism();
   }
 
-  /** Returns a copy with another timeout for each call. */
   public DataApi withTimeout(Duration newTimeout) {
     return new DataApi(sender, node, token, namespace, newTimeout);
   }
 
-  /**
-   * Reads a path, and returns the response's {@code data} object, or empty if Vault reports that
-   * the path has no data.
-   */
+  /** Returns the response's {@code data}, or empty if Vault reports that the path has none. */
   public Optional<JsonObject> read(String path) throws VaultException, InterruptedException {
-    return read(request(VaultOperation.READ_SECRET, path, ""));
+    return readData(path, /* query= */ "");
   }
 
-  /**
-   * Returns whether the server is OpenBao. OpenBao's versions start at 2, and its health response
-   * has no {@code enterprise} field.
-   */
+  /** OpenBao's versions start at 2, and its health response has no {@code enterprise} field. */
   public boolean isOpenBao() throws VaultException, InterruptedException {
     JsonObject health = readHealth();
     return !health.has("enterprise") && !Json.text(health, "version").orElse("").startsWith("1.");
@@ -130,38 +119,24 @@ public record DataApi(
     return Task.runOrEmptyOnPermanentFailure(() -> read(path).orElse(Json.of())).orElse(Json.of());
   }
 
-  /**
-   * Checks that the node responds, by looking up the token. Only transient failures, such as a
-   * connection error or a sealed node, are thrown. A missing permission is ignored.
-   */
+  /** Throws only transient failures, such as a connection error or a sealed node. */
   public void ping() throws IOException, InterruptedException {
     readIfAllowed("auth/token/lookup-self");
   }
 
-  /**
-   * Looks up the token that this object uses, or returns {@link TokenStatus#UNKNOWN} if Vault
-   * refuses the lookup.
-   */
+  /** Looks up this token. Returns {@link TokenStatus#UNKNOWN} if Vault refuses the lookup. */
   public TokenStatus lookUpToken() throws IOException, InterruptedException {
     return TokenStatus.fromJson(readIfAllowed("auth/token/lookup-self"));
   }
 
-  /**
-   * Sends a LIST request, and returns the listed keys, or an empty list if nothing is under the
-   * path.
-   */
+  /** Sends a LIST request. Returns an empty list if nothing is under the path. */
   public List<String> list(String path) throws VaultException, InterruptedException {
-    return read(request(VaultOperation.READ_SECRET, path, "?list=true"))
-        .map(data -> Json.texts(data, "keys"))
-        .orElse(List.of());
+    return readKeys(path, "?list=true");
   }
 
-  /**
-   * Tests whether the token may read a path, by reading it. Returns false after a 403, and true if
-   * the read succeeds or the path has no data. Any other error is thrown.
-   */
+  /** Reads the path. Returns false after a 403, and true if it succeeds or finds no data. */
   public boolean canRead(String path) throws VaultException, InterruptedException {
-    VaultResponse response = send(request(VaultOperation.READ_SECRET, path, ""));
+    VaultResponse response = readRaw(path);
     if (response.status() == 403) {
       return false;
     }
@@ -171,15 +146,12 @@ public record DataApi(
     return true;
   }
 
-  /** Sends a read request for the path, and returns the raw response, whatever its status. */
+  /** Reads the path, and returns the response whatever its status. */
   public VaultResponse readRaw(String path) throws VaultException, InterruptedException {
     return send(request(VaultOperation.READ_SECRET, path, ""));
   }
 
-  /**
-   * Requests the path help ({@code ?help=1}) of a secrets engine or auth method, and throws unless
-   * Vault returns 200. This tests that the mount's backend works.
-   */
+  /** Tests that the backend of a secrets engine or auth method works, by requesting its help. */
   public void requireMountResponds(String mount) throws VaultException, InterruptedException {
     VaultResponse response = send(request(VaultOperation.READ_SECRET, mount, "?help=1"));
     if (response.status() != 200) {
@@ -187,17 +159,10 @@ public record DataApi(
     }
   }
 
-  /**
-   * Reads one version of a KV v2 secret or another versioned item. Returns the response's {@code
-   * data} object, or empty if Vault reports that the version has no data.
-   */
+  /** Like {@link #read(String)}, for one version of a KV v2 secret or another versioned item. */
   public Optional<JsonObject> read(String path, String version)
       throws VaultException, InterruptedException {
-    return read(
-        request(
-            VaultOperation.READ_SECRET,
-            path,
-            "?version=" + URLEncoder.encode(version, StandardCharsets.UTF_8)));
+    return readData(path, "?version=" + URLEncoder.encode(version, StandardCharsets.UTF_8));
   }
 
   /**
@@ -206,9 +171,7 @@ public record DataApi(
    */
   public List<String> listNamespaces() throws VaultException, InterruptedException {
     try {
-      return read(request(VaultOperation.READ_SECRET, "sys/namespaces", "?scan=true"))
-          .map(data -> Json.texts(data, "keys"))
-          .orElse(List.of());
+      return readKeys("sys/namespaces", "?scan=true");
     } catch (VaultException refused) {
       // Fall back to LIST, because many admin policies predate the "scan" capability.
       return listNamespaces("");
@@ -224,29 +187,26 @@ public record DataApi(
     return namespaces;
   }
 
-  private Optional<JsonObject> read(VaultRequest request)
+  private List<String> readKeys(String path, String query)
       throws VaultException, InterruptedException {
-    VaultResponse response = send(request);
+    return readData(path, query).map(data -> Json.texts(data, "keys")).orElse(List.of());
+  }
+
+  private Optional<JsonObject> readData(String path, String query)
+      throws VaultException, InterruptedException {
+    VaultResponse response = send(request(VaultOperation.READ_SECRET, path, query));
     return response.isNotFound()
         ? Optional.empty()
         : Optional.of(requireSuccess(response).requireData());
   }
 
-  /**
-   * Writes a body that has no secret values, so error messages may quote it. Returns the response's
-   * {@code data} object, or an empty object if the response has none.
-   */
+  /** Writes a body without secrets. Returns the response's {@code data}, or an empty object. */
   public JsonObject write(String path, JsonObject body)
       throws VaultException, InterruptedException {
     return write(path, body, Json.of());
   }
 
-  /**
-   * Writes a body that has secret values. Returns the response's {@code data} object, or an empty
-   * object if the response has none.
-   *
-   * @param data the secret part of {@code body}, whose values are redacted from error messages
-   */
+  /** Writes a body, and redacts the values in {@code data}, its secret part, from errors. */
   public JsonObject write(String path, JsonObject body, JsonObject data)
       throws VaultException, InterruptedException {
     List<Secret> secrets = new ArrayList<>();

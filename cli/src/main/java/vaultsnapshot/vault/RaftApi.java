@@ -126,10 +126,7 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
         .requireSuccess();
   }
 
-  /**
-   * Returns whether the token's cubbyhole still has the marker that {@link #writeMarker} wrote.
-   * After a restore, it doesn't.
-   */
+  /** Returns whether the token's cubbyhole still has the marker of {@link #writeMarker}. */
   public boolean hasMarker(String value) throws VaultException, InterruptedException {
     VaultResponse response = sender.send(node, request(VaultOperation.READ_MARK));
     // A 403 also means that the marker is gone: the restored snapshot doesn't contain the token.

@@ -13,10 +13,7 @@ import vaultsnapshot.core.text.Json;
  * @param address the node's cluster address: the host and port for traffic between nodes
  */
 public record RaftPeer(String nodeId, String address, boolean leader, boolean voter) {
-  /**
-   * Parses the response of {@code sys/storage/raft/configuration}. Returns empty if the response
-   * has no list of servers.
-   */
+  /** Parses {@code sys/storage/raft/configuration}. Returns empty if it has no server list. */
   static Optional<List<RaftPeer>> parseAll(JsonObject response) {
     return Json.object(response, "data")
         .flatMap(data -> Json.object(data, "config"))

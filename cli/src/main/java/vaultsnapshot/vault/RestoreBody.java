@@ -8,9 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.hc.core5.http.ContentType;
 import org.apache.hc.core5.http.io.entity.AbstractHttpEntity;
 
-/**
- * The request body of a restore, which streams the snapshot and counts the bytes that were sent.
- */
+/** The request body of a restore, which streams the snapshot and counts the bytes sent. */
 final class RestoreBody extends AbstractHttpEntity {
   private static final int BUFFER_BYTES = 64 * 1024;
 

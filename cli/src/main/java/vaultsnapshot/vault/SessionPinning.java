@@ -5,6 +5,7 @@ import java.util.Optional;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.ActiveNodePin;
 import vaultsnapshot.core.vault.http.OpenResponse;
+import vaultsnapshot.core.vault.http.RequestSender;
 import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.core.vault.http.VaultRequest;
 
@@ -29,10 +30,7 @@ public final class SessionPinning {
     return session.vault().sender().pin().isPresent();
   }
 
-  /**
-   * Opens this many connections in advance and leaves them in the pool, so that later concurrent
-   * requests don't have to connect first.
-   */
+  /** Fills the connection pool, so that later concurrent requests don't have to connect first. */
   public static void openConnections(VaultSession session, int count)
       throws IOException, InterruptedException {
     if (count == 0) {
@@ -40,16 +38,11 @@ public final class SessionPinning {
     }
     // Leave the response unread during the recursive call. It occupies its connection, which forces
     // the next request to use another connection.
-    try (OpenResponse unreadResponse =
-        session
-            .vault()
-            .sender()
-            .send(
-                session.node().address(),
-                VaultRequest.of(VaultOperation.SEAL_STATUS),
-                response -> response)) {
+    RequestSender sender = session.vault().sender();
+    VaultRequest request = VaultRequest.of(VaultOperation.SEAL_STATUS);
+    try (OpenResponse unread = sender.send(session.node().address(), request, open -> open)) {
       openConnections(session, count - 1);
-      unreadResponse.readAndClose();
+      unread.readAndClose();
     }
   }
 

@@ -15,11 +15,7 @@ import vaultsnapshot.core.vault.VaultSession;
 
 /** Takes a fresh snapshot of the running cluster, and verifies it during the download. */
 public record SnapshotApi(VaultSession session) {
-  /**
-   * Downloads a snapshot to {@code out}, and verifies it on the way.
-   *
-   * @param onProgress the callback that receives the number of bytes downloaded so far
-   */
+  /** Downloads and verifies a snapshot. {@code onProgress} receives the byte count so far. */
   public VerifiedSnapshot downloadTo(OutputStream out, LongConsumer onProgress)
       throws IOException, InterruptedException {
     return download(

@@ -42,19 +42,14 @@ public record StatusApi(VaultSession session) {
     Map<String, String> requests = new HashMap<>();
     for (String id : requestsJson.keySet()) {
       JsonObject request = Json.objectOrEmpty(requestsJson, id);
-      requests.put(
-          id,
-          Json.text(request, "request_method").orElse("")
-              + " "
-              + Json.text(request, "request_path").orElse("").replaceFirst("^/v1/", ""));
+      String method = Json.text(request, "request_method").orElse("");
+      String path = Json.text(request, "request_path").orElse("").replaceFirst("^/v1/", "");
+      requests.put(id, method + " " + path);
     }
     return Optional.of(requests);
   }
 
-  /**
-   * Returns the node's {@code sys/metrics}, or empty if the node refuses to show them to this
-   * token.
-   */
+  /** Returns the node's {@code sys/metrics}, or empty if this token may not see them. */
   public Optional<JsonObject> readMetrics() throws VaultException, InterruptedException {
     VaultResponse response = session.send(VaultOperation.METRICS);
     return isRefused(response) ? Optional.empty() : response.requireSuccess().json();
@@ -62,10 +57,9 @@ public record StatusApi(VaultSession session) {
 
   /** Returns the time of the node's clock, in whole seconds. */
   public Optional<Instant> readServerTime() throws VaultException, InterruptedException {
-    return session
-        .vault()
-        .sender()
-        .send(session.node().address(), VaultRequest.of(VaultOperation.HEALTH))
+    VaultRequest request = VaultRequest.of(VaultOperation.HEALTH);
+    VaultResponse response = session.vault().sender().send(session.node().address(), request);
+    return response
         .json()
         .flatMap(health -> Json.wholeNumber(health, "server_time_utc"))
         .map(Instant::ofEpochSecond);

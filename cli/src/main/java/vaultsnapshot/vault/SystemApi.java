@@ -21,28 +21,19 @@ import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.core.vault.http.VaultRequest;
 import vaultsnapshot.core.vault.http.VaultResponse;
 
-/**
- * Vault's API for a single node, such as seal status, init, unseal and Raft join. These calls need
- * no token.
- */
+/** Vault's API for a single node, such as init, unseal and Raft join, which needs no token. */
 public record SystemApi(RequestSender sender) {
 
   public static SystemApi of(VaultClient vault) {
     return new SystemApi(vault.sender());
   }
 
-  /**
-   * Reads a node's seal status. The node doesn't have to be initialized, unsealed or a member of
-   * the cluster.
-   */
+  /** Works even if the node isn't initialized, unsealed or a member of the cluster. */
   public SealStatus readSealStatus(URI node) throws VaultException, InterruptedException {
     return new NodeStatusReader(sender).readSealStatus(node);
   }
 
-  /**
-   * Returns whether a node is sealed, even if its configured seal type differs from the one in its
-   * storage.
-   */
+  /** Works even if the node's configured seal type differs from the one in its storage. */
   public boolean isSealed(URI node) throws VaultException, InterruptedException {
     VaultResponse response = sender.send(node, VaultRequest.of(VaultOperation.SEAL_STATUS));
     // If the configured seal type doesn't match the storage, the node returns an error instead of
@@ -94,7 +85,6 @@ public record SystemApi(RequestSender sender) {
     return new NodeStatusReader(sender).readLeaderAddress(node);
   }
 
-  /** Sends one unseal key to a sealed node. */
   public void unseal(URI node, Secret key) throws VaultException, InterruptedException {
     JsonObject body = Json.of("key", key.value());
     sender.send(node, VaultRequest.of(VaultOperation.UNSEAL).withBody(body, key)).requireSuccess();
@@ -110,18 +100,14 @@ public record SystemApi(RequestSender sender) {
   public void join(URI newNode, URI leader) throws IOException, InterruptedException {
     VaultSettings settings = sender.settings();
     Optional<Secret> key =
-        settings
-            .clientCertificate()
-            .map(clientCertificate -> PemEncoder.encode(clientCertificate.key()));
+        settings.clientCertificate().map(client -> PemEncoder.encode(client.key()));
     JsonObject body =
         Json.of(
             "leader_api_addr", leader.toString(),
             "leader_ca_cert", toPem(settings.caCertificates()),
             "leader_tls_servername", settings.tlsServerName(),
             "leader_client_cert",
-                settings
-                    .clientCertificate()
-                    .flatMap(clientCertificate -> toPem(clientCertificate.chain())),
+                settings.clientCertificate().flatMap(client -> toPem(client.chain())),
             "leader_client_key", key.map(Secret::value));
     Secret[] secrets = key.stream().toArray(Secret[]::new);
     sender.sendChange(newNode, VaultRequest.of(VaultOperation.JOIN).withBody(body, secrets));

@@ -85,7 +85,6 @@ public final class VaultVariables {
     return new Environment(mergedVariables, new InputProblems(baoNamesByVaultName));
   }
 
-  /** Returns an error message if {@code VAULT_ADDR} and {@code BAO_ADDR} disagree. */
   public static Optional<String> addressConflictMessage(Environment environment) {
     String vault = environment.text("VAULT_ADDR").orElse("");
     return environment
@@ -96,10 +95,7 @@ public final class VaultVariables {
                 .formatted(withoutSecrets(vault), withoutSecrets(bao)));
   }
 
-  /**
-   * Returns a warning that names each pair of {@code VAULT_} and {@code BAO_} variables that the
-   * CLI reads, and whose values differ.
-   */
+  /** Warns of each pair of {@code VAULT_} and {@code BAO_} variables whose values differ. */
   public static Optional<String> baoDifferencesWarning(Environment environment) {
     String pairs =
         Stream.concat(
@@ -140,10 +136,8 @@ public final class VaultVariables {
 
   private static String withoutSecrets(String address) {
     // Drop everything up to an @, because it can contain a password.
-    String strippedAddress = address.replaceAll(".*@", "");
-    return SecretLookalikes.mayBeSecret(strippedAddress)
-        ? SecretLookalikes.quote(strippedAddress)
-        : strippedAddress;
+    String rest = address.replaceAll(".*@", "");
+    return SecretLookalikes.mayBeSecret(rest) ? SecretLookalikes.quote(rest) : rest;
   }
 
   private static List<URI> parseAddresses(String text) {
@@ -161,9 +155,7 @@ public final class VaultVariables {
     return environment.textOrReportMissing("VAULT_TOKEN", "your token, or run 'vault login'");
   }
 
-  /**
-   * Returns the Vault namespace from {@code VAULT_NAMESPACE}. It is empty for the root namespace.
-   */
+  /** Returns {@code VAULT_NAMESPACE}, which is empty for the root namespace. */
   public static String namespace(Environment environment) {
     return namespacePath(environment.text("VAULT_NAMESPACE").orElse(""));
   }
@@ -173,7 +165,6 @@ public final class VaultVariables {
     return path.equals("root") ? "" : path;
   }
 
-  /** Reads the connection settings, without the token. */
   public static VaultSettings settings(Environment environment) {
     ClusterSecret secret = read(environment, PLACEHOLDER_TOKEN);
     List<URI> addresses = VaultAddressParser.read(environment);
@@ -197,14 +188,12 @@ public final class VaultVariables {
         ignored.addAll(definedNames.subList(1, definedNames.size()));
       }
     }
+    InputProblems problems = environment.problems();
     UnaryOperator<String> displayNameOf =
         key ->
-            environment
-                .problems()
-                .displayNameOf(
-                    variablesByKey.getOrDefault(key, "VAULT_" + key.toUpperCase(Locale.ROOT)));
-    ClusterSecret secret =
-        ClusterSecret.parse(json.toString(), displayNameOf, environment.problems());
+            problems.displayNameOf(
+                variablesByKey.getOrDefault(key, "VAULT_" + key.toUpperCase(Locale.ROOT)));
+    ClusterSecret secret = ClusterSecret.parse(json.toString(), displayNameOf, problems);
     // An empty file is no error yet, because the JVM's CAs may verify the server.
     Optional<String> emptyCaFile =
         Json.text(json, "ca_cert")
@@ -214,7 +203,7 @@ public final class VaultVariables {
         new IgnoredSettings(
             secret.ignoredSettings().skippedCaCertificates(),
             emptyCaFile,
-            ignored.stream().map(environment.problems()::displayNameOf).toList()));
+            ignored.stream().map(problems::displayNameOf).toList()));
   }
 
   private static List<String> definedVariables(Environment environment, List<String> variables) {

@@ -17,10 +17,7 @@ public final class WriteTracker {
   private boolean mayHaveWriteInFlight;
   private boolean hasCasConflict;
 
-  /**
-   * Runs the task, and records the outcome of each {@link DataApi} write or delete on the current
-   * thread meanwhile.
-   */
+  /** Tracks the task's {@link DataApi} writes and deletes on this thread. Calls can't nest. */
   public void runTracked(IoRunnable task) throws IOException, InterruptedException {
     CURRENT_TRACKER.set(this);
     try {
@@ -52,7 +49,6 @@ public final class WriteTracker {
     return mayHaveWriteInFlight;
   }
 
-  /** Returns whether check-and-set has refused a write. */
   public boolean hasCasConflict() {
     return hasCasConflict;
   }

@@ -95,10 +95,7 @@ public final class ArchiveReader implements ArchiveContent {
     return length == 0 ? Optional.empty() : Optional.of(stateContent.read(length));
   }
 
-  /**
-   * Sets the hash that receives the bytes of {@code state.bin}. Call this method before reading the
-   * first entry. The caller closes the hash.
-   */
+  /** Sets the hash of {@code state.bin}, which the caller closes. Call it before any entry. */
   void hashStateWith(StreamHash hash) {
     stateContent.hashWith(hash);
   }
@@ -183,9 +180,7 @@ public final class ArchiveReader implements ArchiveContent {
     return length;
   }
 
-  /**
-   * Reads a varint: 7 bits per byte, lowest first, with the high bit set if another byte follows.
-   */
+  /** Reads a varint: 7 bits per byte, lowest first, with the high bit set if more follow. */
   private long readVarint() throws IOException {
     long length = 0;
     for (int shift = 0; shift < Long.SIZE && stateContent.remaining() > 0; shift += 7) {

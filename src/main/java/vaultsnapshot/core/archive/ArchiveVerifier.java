@@ -20,19 +20,12 @@ import vaultsnapshot.core.stream.Crc32c;
 public final class ArchiveVerifier {
   private static final int MAX_UNKNOWN_DESCRIPTIONS = 20;
 
-  /**
-   * The most bytes of each storage entry that a callback receives, so that memory use stays
-   * constant.
-   */
+  /** The most bytes of each entry that a callback receives, so that memory use stays constant. */
   static final int ENTRY_HEAD_BYTES = 4 << 10;
 
   private ArchiveVerifier() {}
 
-  /**
-   * Reads and verifies an archive to its end, on one core. Doesn't close the stream.
-   *
-   * @throws DamagedArchiveException if the archive is damaged
-   */
+  /** Reads and verifies an archive to its end, on one core. Doesn't close the stream. */
   public static VerifiedSnapshot verify(InputStream archive) throws IOException {
     return verify(archive, Cores.ONE, LongLivedSize.REQUIRED_HEAD_BYTES, (_, _, _) -> {}, _ -> {});
   }
@@ -46,28 +39,18 @@ public final class ArchiveVerifier {
    */
   public static VerifiedSnapshot verify(InputStream archive, BiConsumer<String, byte[]> onEntry)
       throws IOException {
-    return verify(
-        archive,
-        Cores.SEVERAL,
-        ENTRY_HEAD_BYTES,
+    EntryHead.Receiver receiver =
         (entry, _, _) ->
-            onEntry.accept(new String(entry.key(), StandardCharsets.UTF_8), entry.value()),
-        _ -> {});
+            onEntry.accept(new String(entry.key(), StandardCharsets.UTF_8), entry.value());
+    return verify(archive, Cores.SEVERAL, ENTRY_HEAD_BYTES, receiver, /* onSealedSums= */ _ -> {});
   }
 
-  /**
-   * Verifies an archive, and passes the stored root key, the stored recovery key and the sealed
-   * checksums to {@code sealCollector}.
-   */
+  /** Verifies an archive, and passes its seal's records to {@code sealCollector}. */
   public static VerifiedSnapshot verify(
       InputStream archive, Cores cores, SealFingerprint.Collector sealCollector)
       throws IOException {
-    return verify(
-        archive,
-        cores,
-        ENTRY_HEAD_BYTES,
-        (entry, _, _) -> sealCollector.addEntry(entry),
-        sealCollector::addSealedSums);
+    EntryHead.Receiver onEntry = (entry, _, _) -> sealCollector.addEntry(entry);
+    return verify(archive, cores, ENTRY_HEAD_BYTES, onEntry, sealCollector::addSealedSums);
   }
 
   private static VerifiedSnapshot verify(
@@ -123,15 +106,11 @@ public final class ArchiveVerifier {
     }
   }
 
-  /**
-   * Reads the rest of the archive after {@code state.bin}, and verifies all checksums. Returns
-   * descriptions of any unrecognized content.
-   */
+  /** Reads and verifies what follows {@code state.bin}, and describes any unknown content. */
   static List<String> verifyEnd(ArchiveReader reader, Consumer<byte[]> onSealedSums)
       throws IOException {
     byte[] sums = reader.readSums();
-    // Only check that SHA256SUMS.sealed isn't empty, because decrypting it needs the cluster's
-    // seal.
+    // Only check that SHA256SUMS.sealed isn't empty, because decrypting it needs the seal.
     byte[] sealedSums = reader.readSealedSums();
     onSealedSums.accept(sealedSums);
     if (sealedSums.length == 0) {

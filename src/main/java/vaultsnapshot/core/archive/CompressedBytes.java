@@ -36,17 +36,9 @@ final class CompressedBytes {
 
   /** Returns the next byte, or -1 at the end of the stream. */
   int read() throws IOException {
-    if (!tryBufferNextByte()) {
-      return -1;
-    }
-    return buffer[position++] & 0xff;
+    return tryBufferNextByte() ? buffer[position++] & 0xff : -1;
   }
 
-  /**
-   * Returns the next byte.
-   *
-   * @throws DamagedArchiveException at the end of the stream
-   */
   int readRequired() throws IOException {
     int value = read();
     if (value < 0) {
@@ -55,10 +47,7 @@ final class CompressedBytes {
     return value;
   }
 
-  /**
-   * Gives the inflater the unread bytes in the buffer, without copying them. Refills the buffer
-   * first if it is empty.
-   */
+  /** Gives the inflater the buffer's unread bytes, without copying them. */
   void feed(Inflater inflater) throws IOException {
     if (!tryBufferNextByte()) {
       throw truncationError();

@@ -8,8 +8,6 @@ public enum Cores {
    */
   ONE,
 
-  /**
-   * Computes each hash on its own thread while the calling thread decompresses, as the CLI does.
-   */
+  /** Computes each hash on its own thread while the caller decompresses, as the CLI does. */
   SEVERAL
 }

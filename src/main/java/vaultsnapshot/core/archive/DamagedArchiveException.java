@@ -53,25 +53,16 @@ public final class DamagedArchiveException extends ExplainedException {
     return new DamagedArchiveException(problem, ". Use another snapshot.", false);
   }
 
-  /**
-   * Returns the exception for a complete archive that contains damaged storage records.
-   *
-   * @param text the description of the damage, followed by advice for the user
-   */
+  /** For a complete archive with damaged records. The text has the damage, and then advice. */
   public static DamagedArchiveException forDamagedRecords(String text) {
     return new DamagedArchiveException(MESSAGE_PREFIX + text, false);
   }
 
-  /** Returns the exception for a truncated archive. */
   static DamagedArchiveException truncated(String problem) {
     return new DamagedArchiveException(problem, "", true);
   }
 
-  /**
-   * Returns the exception for an intact archive that is followed by extra bytes.
-   *
-   * @param intactBytes the size of the intact archive, in bytes
-   */
+  /** Returns the exception for an intact archive of this size that extra bytes follow. */
   static DamagedArchiveException forTrailingBytes(long intactBytes) {
     DamagedArchiveException failure =
         new DamagedArchiveException(
@@ -81,31 +72,21 @@ public final class DamagedArchiveException extends ExplainedException {
     return failure;
   }
 
-  /**
-   * Returns the size of the intact archive, if the file's only fault is that extra bytes follow the
-   * archive.
-   */
+  /** Returns the archive's size, if the file's only fault is that extra bytes follow it. */
   public OptionalLong intactArchiveBytes() {
     return intactArchiveBytes > 0 ? OptionalLong.of(intactArchiveBytes) : OptionalLong.empty();
   }
 
-  /**
-   * Adapts this exception to a download from Vault: if the archive is truncated, adds a hint about
-   * auto-unseal.
-   */
+  /** Adds a hint about auto-unseal if the archive, a download from Vault, is truncated. */
   public DamagedArchiveException withDownloadHint() {
     return isTruncated ? new DamagedArchiveException(problem + ". " + SEAL_HINT) : this;
   }
 
-  /** Adds advice to the message if the archive is truncated. */
   public DamagedArchiveException withAdviceIfTruncated(String advice) {
     return isTruncated ? new DamagedArchiveException(problem, ". " + advice, true) : this;
   }
 
-  /**
-   * Rewords this failure for a fresh snapshot of the running cluster, to make clear that stored
-   * backups aren't affected.
-   */
+  /** Makes clear that a fresh snapshot is damaged, and that stored backups aren't affected. */
   public ExplainedException rewordForLiveSnapshot() {
     return new ExplainedException(
         "This command needs a fresh snapshot of the running cluster, but the one that Vault sent is unusable: %s. Your existing backups aren't affected."

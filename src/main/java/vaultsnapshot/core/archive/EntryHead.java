@@ -28,9 +28,7 @@ public final class EntryHead {
     bytes = new byte[maxBytes];
   }
 
-  /**
-   * Reads as much of the next entry as fits in the buffer, and returns the number of bytes read.
-   */
+  /** Reads as much of the next entry as fits, and returns the number of bytes read. */
   int read(MemberContent stateContent, long sizeBytes) throws IOException {
     limit = (int) Math.min(sizeBytes, bytes.length);
     stateContent.read(bytes, limit);
@@ -57,12 +55,7 @@ public final class EntryHead {
     return Arrays.copyOfRange(bytes, position, end);
   }
 
-  /**
-   * Returns whether the entry is a key field followed by at most a value field, as servers write
-   * it.
-   *
-   * @param sizeBytes the size of the whole entry
-   */
+  /** Returns whether the entry, of this total size, is a key and at most a value, as usual. */
   public boolean hasOnlyKeyAndValue(long sizeBytes) {
     if (bytes[0] != KEY_TAG || enterFieldUnclamped(0) != keyEnd) {
       return false;
@@ -78,10 +71,7 @@ public final class EntryHead {
     return LongLivedSize.isShortLived(bytes, keyStart, keyEnd);
   }
 
-  /**
-   * Sets {@code position} to the first content byte of the Protobuf field that begins at {@code
-   * start}, and returns the offset at which the field ends.
-   */
+  /** Moves {@code position} to the content of the field at {@code start}, and returns its end. */
   private int enterField(int start) {
     long end = enterFieldUnclamped(start);
     return Math.clamp(end, position, limit);

@@ -8,15 +8,11 @@ import vaultsnapshot.core.errors.ExplainedException;
  * load a whole entry.
  */
 public final class EntryLimit {
-  /**
-   * The size of the largest storage entry that can be loaded. Vault's own default limit is 1 MiB,
-   * and operators raise it to a few MiB.
-   */
+  /** Vault's own default limit is 1 MiB, and operators raise it to a few MiB. */
   public static final int MAX_BYTES = 64 << 20;
 
   private EntryLimit() {}
 
-  /** Returns an entry's size as an int, or fails if the size exceeds the limit. */
   public static int requireWithinLimit(long bytes) throws ExplainedException {
     if (bytes > MAX_BYTES) {
       throw new ExplainedException(

@@ -12,12 +12,11 @@ import java.util.zip.Inflater;
  * members, and ignores bytes after the last member.
  */
 final class GzipContent implements AutoCloseable {
-  private static final int WINDOW_BYTES = 64 << 10;
 
   private final CompressedBytes compressedBytes;
   private final Inflater inflater = new Inflater(true);
   private final CRC32 crc = new CRC32();
-  private final byte[] window = new byte[WINDOW_BYTES];
+  private final byte[] window = new byte[64 << 10];
   private int position;
   private int limit;
   private long sizeBytes;
@@ -26,7 +25,6 @@ final class GzipContent implements AutoCloseable {
     this.compressedBytes = compressedBytes;
   }
 
-  /** Skips the gzip header, and returns a reader for the content that follows. */
   static GzipContent open(CompressedBytes compressedBytes) throws IOException {
     GzipHeader.skip(compressedBytes);
     return new GzipContent(compressedBytes);
@@ -47,11 +45,8 @@ final class GzipContent implements AutoCloseable {
   }
 
   /**
-   * Reads between 1 and {@code maxBytes} bytes. Until the next call, they are in {@link #window()}
-   * and end at {@link #position()}.
-   *
-   * @return the number of bytes
-   * @throws DamagedArchiveException at the end of the content
+   * Reads between 1 and {@code maxBytes} bytes, and returns their number, or throws at the end.
+   * Until the next call, they are in {@link #window()} and end at {@link #position()}.
    */
   int advanceUpTo(long maxBytes) throws IOException {
     if (atEnd()) {
@@ -68,11 +63,6 @@ final class GzipContent implements AutoCloseable {
     return position;
   }
 
-  /**
-   * Fills {@code block} with the next bytes.
-   *
-   * @throws DamagedArchiveException if there are too few
-   */
   void readFully(byte[] block) throws IOException {
     for (int filledBytes = 0; filledBytes < block.length; ) {
       int byteCount = advanceUpTo(block.length - filledBytes);

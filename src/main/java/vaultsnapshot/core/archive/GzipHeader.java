@@ -14,10 +14,7 @@ final class GzipHeader {
   /** The total length of the header fields MTIME, XFL and OS, which are skipped. */
   private static final int IGNORED_BYTES = 6;
 
-  /**
-   * The longest file name or comment that a gzip header may have. Vault restores snapshots with
-   * Go's gzip reader, which has this limit.
-   */
+  /** The longest name or comment that Go's gzip reader, and so Vault's restore, accepts. */
   private static final int MAX_TEXT_BYTES = 511;
 
   private GzipHeader() {}
@@ -70,9 +67,8 @@ final class GzipHeader {
     for (int length = 0; bytes.readRequired() != 0; length++) {
       if (length == MAX_TEXT_BYTES) {
         throw new DamagedArchiveException(
-            "Vault can't read its gzip header (the name or comment is longer than "
-                + MAX_TEXT_BYTES
-                + " bytes)");
+            "Vault can't read its gzip header (the name or comment is longer than %s bytes)"
+                .formatted(MAX_TEXT_BYTES));
       }
     }
   }

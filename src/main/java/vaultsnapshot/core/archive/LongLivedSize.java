@@ -5,10 +5,7 @@ package vaultsnapshot.core.archive;
  * counters, which change constantly and can be most of a snapshot.
  */
 public record LongLivedSize(long entries, long bytes) {
-  /**
-   * How many bytes from the start of a storage entry are needed to tell whether the entry is
-   * short-lived.
-   */
+  /** This many bytes from the start of a storage entry show whether it is short-lived. */
   static final int REQUIRED_HEAD_BYTES = 128;
 
   /**
@@ -46,10 +43,7 @@ public record LongLivedSize(long entries, long bytes) {
     return start + text.length();
   }
 
-  /**
-   * Returns the position after the path segment at {@code start} and its trailing slash. Returns -1
-   * if there is no such segment, or if {@code start} is -1.
-   */
+  /** Returns the position after the next slash, or -1 unless a segment begins at {@code start}. */
   private static int positionAfterSegment(byte[] key, int start, int end) {
     for (int i = start; i >= 0 && i < end; i++) {
       if (key[i] == '/') {

@@ -21,10 +21,7 @@ final class MemberContent {
     this.bytesAfterWindow = sizeBytes;
   }
 
-  /**
-   * Sets the hash that receives the content. Call this method before reading the first byte. The
-   * caller closes the hash.
-   */
+  /** Sets the hash, which the caller closes. Call this before reading the first byte. */
   void hashWith(StreamHash newHash) {
     hash = newHash;
   }
@@ -66,7 +63,6 @@ final class MemberContent {
     return bytes;
   }
 
-  /** Reads the next {@code count} bytes, at most {@link #remaining()}, into {@code bytes}. */
   void read(byte[] bytes, int count) throws IOException {
     for (int filledBytes = 0; filledBytes < count; ) {
       refillIfEmpty();

@@ -89,10 +89,7 @@ public final class OuterGzip extends BulkReadInputStream {
     return content.length >= 2 && content[0] == 0x1f && content[1] == (byte) 0x8b;
   }
 
-  /**
-   * Decompresses up to {@link #FORMAT_PROBE_BYTES} from a file's first bytes, or nothing if it
-   * isn't a gzip file.
-   */
+  /** Decompresses a file's first bytes. Returns no bytes if it isn't a gzip file. */
   public static byte[] gunzipHead(byte[] firstBytes) {
     byte[] content = new byte[FORMAT_PROBE_BYTES];
     int length = 0;
@@ -130,8 +127,7 @@ public final class OuterGzip extends BulkReadInputStream {
     try {
       content.finish();
     } catch (DamagedArchiveException damaged) {
-      // What precedes the extra bytes may be only a part of the snapshot, so don't call it
-      // complete.
+      // Replace the advice to cut off the extra bytes, because they may be part of the snapshot.
       throw damaged.intactArchiveBytes().isPresent()
           ? new DamagedArchiveException(
               "other data follows its outer gzip layer. Unpack it with gunzip, and try the new file")

@@ -6,14 +6,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * The facts about a cluster's seal that can be read from a snapshot without decrypting it.
+ * The facts about a cluster's seal that can be read from a snapshot without decrypting it. The
+ * hashes are of the encrypted storage entries, and are empty strings if the snapshot has no such
+ * entry.
  *
- * @param rootKeySha256 the hash of the storage entry {@value #ROOT_KEY_PATH}; empty if the snapshot
- *     has no such entry
- * @param recoveryKeySha256 the hash of the storage entry {@value #RECOVERY_KEY_PATH}; empty if the
- *     snapshot has no such entry
- * @param kmsKeyArn the KMS key that encrypted {@code SHA256SUMS.sealed}; absent unless the seal is
- *     AWS KMS
+ * @param kmsKeyArn the key that encrypted {@code SHA256SUMS.sealed}, if the seal is AWS KMS
  */
 public record SealFingerprint(
     String rootKeySha256, String recoveryKeySha256, Optional<String> kmsKeyArn) {
@@ -22,9 +19,7 @@ public record SealFingerprint(
   public static final Pattern KMS_KEY_ARN_PATTERN =
       Pattern.compile("arn:[a-z0-9-]+:kms:[a-z0-9-]+:\\d+:key/[A-Za-z0-9-]+");
 
-  /**
-   * Removes the Region from a multi-Region key's ARN, so that all of its replicas compare equal.
-   */
+  /** Removes the Region from a multi-Region key's ARN, so that its replicas compare equal. */
   public static String withoutReplicaRegion(String arn) {
     return arn.replaceFirst("^(arn:[^:]+:kms:)[^:]+(?=:\\d+:key/mrk-)", "$1");
   }

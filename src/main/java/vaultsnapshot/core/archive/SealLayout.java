@@ -4,9 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Checks a snapshot's storage keys for a layout of seal records that this program doesn't support.
- */
+/** Checks a snapshot's storage keys for a layout of seal records that isn't supported. */
 public final class SealLayout {
   public static final String SEAL_CONFIG_PATH = "core/seal-config";
 
@@ -38,10 +36,7 @@ public final class SealLayout {
     needsRootKey |= PATHS_IMPLYING_ROOT_KEY.contains(key);
   }
 
-  /**
-   * Notes an entry's storage key if it is under {@code core/}. Other keys aren't converted to
-   * strings, because there can be millions.
-   */
+  /** Converts only the keys under {@code core/} to strings, because there can be millions. */
   void add(EntryHead entry) {
     if (entry.keyStartsWith(CORE_PREFIX)) {
       add(new String(entry.key(), StandardCharsets.UTF_8));

@@ -24,7 +24,6 @@ public final class Sha256 {
     return HexFormat.of().formatHex(newDigest().digest(bytes));
   }
 
-  /** Returns the HMAC-SHA256 of a message. */
   public static byte[] hmac(byte[] key, byte[] message) {
     try {
       Mac hmac = Mac.getInstance("HmacSHA256");

@@ -11,22 +11,14 @@ import java.util.regex.Pattern;
 
 /** Compares the hashes in {@code SHA256SUMS}, one line for each member, with the computed ones. */
 final class Sha256Sums {
-  /**
-   * Matches a line of {@code SHA256SUMS}: a hash and a file name. Servers write the hash in lower
-   * case, but also accept upper case when they restore.
-   */
+  /** Servers write the hash in lower case, but also accept upper case when they restore. */
   private static final Pattern LINE_PATTERN = Pattern.compile("([0-9a-fA-F]{64})  (\\S+)");
 
   private Sha256Sums() {}
 
   /**
-   * Compares each hash that SHA256SUMS lists with the computed hash.
-   *
-   * @param content the content of SHA256SUMS
-   * @param sha256ByMember the computed SHA-256 of each tar member by its name, in lower-case
-   *     hexadecimal
-   * @return a description of each line that is malformed or names a file that the archive lacks
-   * @throws DamagedArchiveException if a hash differs, or meta.json or state.bin isn't listed
+   * Throws if a hash differs, or if meta.json or state.bin isn't listed. Returns a description of
+   * each line that is malformed or names a file that the archive lacks.
    */
   static List<String> verify(byte[] content, Map<String, String> sha256ByMember)
       throws DamagedArchiveException {

@@ -12,7 +12,6 @@ import vaultsnapshot.core.text.Json;
  * @param id the server's name for the snapshot; a restore ignores it
  * @param index the index of the last Raft log entry in the snapshot, at least 1
  * @param term the Raft term of that entry, at least 1
- * @param stateSizeBytes the size of {@code state.bin}
  * @param nodes the host and port of each member of the cluster, for traffic between nodes
  */
 public record SnapshotMeta(
@@ -20,11 +19,6 @@ public record SnapshotMeta(
   /** The only version of the snapshot format that Vault and OpenBao have ever written. */
   static final long KNOWN_VERSION = 1;
 
-  /**
-   * Parses the text of {@code meta.json}.
-   *
-   * @throws DamagedArchiveException if the text isn't JSON, or a field is missing or out of range
-   */
   static SnapshotMeta parse(String text) throws DamagedArchiveException {
     JsonObject json =
         Json.parseObject(text)

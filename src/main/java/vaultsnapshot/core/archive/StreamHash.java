@@ -19,11 +19,7 @@ final class StreamHash implements AutoCloseable {
     this(cores, OutputStream.nullOutputStream());
   }
 
-  /**
-   * Creates a hash that also copies its input to a stream.
-   *
-   * @param teeOutput the stream that receives all hashed bytes. Closing the hash leaves it open
-   */
+  /** Creates a hash that also copies its input to {@code teeOutput}, which it never closes. */
   StreamHash(Cores cores, OutputStream teeOutput) {
     OutputStream hashingStream = new DigestOutputStream(teeOutput, sha256);
     out = cores == Cores.ONE ? hashingStream : new BackgroundOutputStream(hashingStream);
@@ -33,10 +29,7 @@ final class StreamHash implements AutoCloseable {
     out.write(bytes, offset, length);
   }
 
-  /**
-   * Flushes the stream that receives a copy of the bytes, and returns the hash in hexadecimal. Call
-   * this method only once.
-   */
+  /** Waits until all bytes are hashed and copied, and returns the hash in hex. Call it once. */
   String finish() throws IOException {
     out.flush();
     return HexFormat.of().formatHex(sha256.digest());

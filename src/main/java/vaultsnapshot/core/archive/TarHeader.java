@@ -8,9 +8,7 @@ import java.util.Arrays;
 /**
  * The header of a tar member, in the ustar format that Go's tar writer uses.
  *
- * @param name the member's path
  * @param type {@code 0} for a regular file, {@code x} for pax records
- * @param sizeBytes the size of the member's content
  * @param time when the member was written; 1970 if the header doesn't say it
  */
 public record TarHeader(String name, char type, long sizeBytes, Instant time) {
@@ -21,13 +19,7 @@ public record TarHeader(String name, char type, long sizeBytes, Instant time) {
   private static final int CHECKSUM_OFFSET = 148;
   private static final int CHECKSUM_BYTES = 8;
 
-  /**
-   * Parses a header block.
-   *
-   * @param nextPart the name of the archive part that is expected after this header, for error
-   *     messages
-   * @throws DamagedArchiveException if the checksum or a field is wrong
-   */
+  /** Parses a header block. Error messages say that it comes before {@code nextPart}. */
   public static TarHeader parse(byte[] block, String nextPart) throws DamagedArchiveException {
     long expectedChecksum =
         parseOctal(block, CHECKSUM_OFFSET, CHECKSUM_BYTES, nextPart, "checksum");
@@ -43,9 +35,8 @@ public record TarHeader(String name, char type, long sizeBytes, Instant time) {
     }
     if (!parseText(block, 257, 5).equals("ustar")) {
       throw new DamagedArchiveException(
-          "its tar archive is corrupt or in an unsupported format (no ustar header before "
-              + nextPart
-              + ")");
+          "its tar archive is corrupt or in an unsupported format (no ustar header before %s)"
+              .formatted(nextPart));
     }
     String pathPrefix = parseText(block, 345, 155);
     String name = parseText(block, 0, 100);
@@ -57,10 +48,7 @@ public record TarHeader(String name, char type, long sizeBytes, Instant time) {
         Instant.ofEpochSecond(time.matches("[0-7]{1,11}") ? Long.parseLong(time, 8) : 0));
   }
 
-  /**
-   * Parses the size field. It is normally octal, but sizes of 8 GiB and more can be binary
-   * (base-256), which the field's high bit indicates.
-   */
+  /** The size is octal, but from 8 GiB it can be base-256, which the field's high bit marks. */
   private static long parseSize(byte[] block, String nextPart) throws DamagedArchiveException {
     long binarySize = ByteBuffer.wrap(block).getLong(128);
     return block[124] == (byte) 0x80 && binarySize >= 0

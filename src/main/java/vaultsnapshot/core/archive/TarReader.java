@@ -26,28 +26,16 @@ final class TarReader {
    */
   private static final long MAX_SMALL_MEMBER_BYTES = (8 << 10) - 1;
 
-  /**
-   * The most members that an archive may have, which bounds the memory for their names and hashes.
-   */
+  /** This limit bounds the memory for the members' names and hashes. */
   private static final int MAX_MEMBERS = 100;
 
-  /**
-   * The most zero padding that may follow the end of the tar archive. Tar writers fill their last
-   * record, by default 10 KiB, with zeros.
-   */
+  /** Tar writers fill their last record, by default 10 KiB, with zeros. */
   private static final long MAX_ZEROS_AFTER_END_BYTES = 64 << 10;
 
-  /**
-   * Matches one record of a pax extended header. Go's tar writer uses such records for sizes of 8
-   * GiB and more, and for long names.
-   */
+  /** Go's tar writer uses pax records for sizes of 8 GiB and more, and for long names. */
   private static final Pattern PAX_RECORD =
       Pattern.compile("\\G\\d+ ([^=\n]+)=([^\n]*)\n", Pattern.DOTALL);
 
-  /**
-   * The members that every archive must have. {@link #describeUnknownMembers} reports other
-   * members.
-   */
   static final List<String> REQUIRED_MEMBERS =
       List.of(
           ArchiveReader.META_FILE,
@@ -128,18 +116,15 @@ final class TarReader {
     } while (!content.atEnd() && zeroBytes <= MAX_ZEROS_AFTER_END_BYTES);
     if (!content.atEnd()) {
       throw new DamagedArchiveException(
-          "too much padding follows the end of its tar archive (more than "
-              + MAX_ZEROS_AFTER_END_BYTES
-              + " zero bytes)");
+          "too much padding follows the end of its tar archive (more than %s zero bytes)"
+              .formatted(MAX_ZEROS_AFTER_END_BYTES));
     }
   }
 
-  /** Returns the SHA-256 of each member by its name. */
   Map<String, String> sha256ByMember() {
     return sha256ByMember;
   }
 
-  /** Returns a description of each unknown member. */
   List<String> describeUnknownMembers() {
     return sha256ByMember.keySet().stream()
         .filter(name -> !REQUIRED_MEMBERS.contains(name))
@@ -153,10 +138,7 @@ final class TarReader {
     return escapedName.length() <= 40 ? escapedName : escapedName.substring(0, 40) + "...";
   }
 
-  /**
-   * Skips unknown members, and returns the header of the next known member. Returns nothing at the
-   * end of the archive.
-   */
+  /** Skips unknown members. Returns nothing at the end of the archive. */
   private Optional<TarHeader> readNextKnownHeader(String nextPart) throws IOException {
     for (byte[] block = readBlock(); !TarHeader.isAllZeros(block); block = readBlock()) {
       TarHeader header = TarHeader.parse(block, nextPart);

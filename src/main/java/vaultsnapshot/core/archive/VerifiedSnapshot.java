@@ -5,10 +5,8 @@ import java.util.List;
 /**
  * Describes a snapshot archive that was read to its end and is intact.
  *
- * @param sizeBytes the size of the archive
  * @param sha256 the archive's SHA-256 in lower-case hexadecimal
  * @param crc32c the archive's CRC32C in base64, as in S3's {@code ChecksumCRC32C}
- * @param meta the content of {@code meta.json}
  * @param entryCount the number of entries in {@code state.bin}
  * @param unknownContent descriptions of content that this program doesn't know, at most 20
  */

@@ -12,7 +12,6 @@ import vaultsnapshot.core.errors.InputProblems;
 public final class AwsHttpClients {
   private AwsHttpClients() {}
 
-  /** Returns a builder with the proxies of this process's environment. */
   public static Apache5HttpClient.Builder builder() {
     return builder(System.getenv());
   }
@@ -31,8 +30,7 @@ public final class AwsHttpClients {
       httpsProxy = httpProxy;
     }
     if (httpsProxy.proxy().isEmpty()) {
-      // No proxy variable is set. Keep the SDK's defaults, which also read proxies from Java's
-      // system properties.
+      // No variable is set. Keep the SDK's defaults, which also read Java's system properties.
       return Apache5HttpClient.builder();
     }
     return Apache5HttpClient.builder()

@@ -40,17 +40,11 @@ public final class Backup {
   }
 
   /**
-   * Backs up the cluster once.
+   * Backs up the cluster once, within the deadlines that {@link RunContext} describes.
    *
    * <p>If a scheduled event is delivered again, returns the first run's receipt. Fails if a
    * snapshot with the event's name exists but comes from another cluster, because then this cluster
    * has no backup.
-   *
-   * @param deadline when the backup gives up, leaving time to clean up
-   * @param cleanUpDeadline when the cleanup must be done: aborting the upload, revoking the Vault
-   *     token and reporting the result
-   * @throws BackupException if the snapshot or its receipt wasn't stored; the message says why and
-   *     what to do
    */
   public Receipt run(BackupRequest request, Instant deadline, Instant cleanUpDeadline)
       throws BackupException, InterruptedException {
@@ -106,16 +100,11 @@ public final class Backup {
     return receipt;
   }
 
-  /**
-   * Finds the newest stored snapshot, which is needed to detect a rebuilt or different cluster. The
-   * backup succeeds even if this lookup fails.
-   */
+  /** Finds the newest snapshot, to detect a rebuilt or different cluster. A failure only warns. */
   private Optional<BucketObject> findPreviousSnapshot(RunContext run) throws InterruptedException {
-    Instant lookupDeadline = run.now().plus(PREVIOUS_SNAPSHOT_TIMEOUT);
-    SnapshotCatalog catalog =
-        run.catalog()
-            .withDeadline(
-                lookupDeadline.isBefore(run.deadline()) ? lookupDeadline : run.deadline());
+    Instant timeout = run.now().plus(PREVIOUS_SNAPSHOT_TIMEOUT);
+    Instant deadline = timeout.isBefore(run.deadline()) ? timeout : run.deadline();
+    SnapshotCatalog catalog = run.catalog().withDeadline(deadline);
     try {
       List<ListedSnapshot> snapshots = catalog.list();
       return snapshots.isEmpty() ? Optional.empty() : catalog.find(snapshots.getFirst().name());

@@ -10,11 +10,8 @@ enum BackupStage {
   LOOKUP,
   /** Finds the previous snapshot, to compare the new one with it. */
   PREVIOUS_SNAPSHOT,
-  /** Reads the Vault credentials. */
   CREDENTIALS,
-  /** Finds the active node. */
   ACTIVE_NODE,
-  /** Logs in to Vault. */
   LOGIN,
   /** Reads the applied Raft index, which the snapshot must reach. */
   RAFT_INDEX,

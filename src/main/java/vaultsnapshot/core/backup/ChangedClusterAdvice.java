@@ -10,10 +10,7 @@ import vaultsnapshot.core.vault.http.VaultException;
 public final class ChangedClusterAdvice {
   private ChangedClusterAdvice() {}
 
-  /**
-   * Returns a failure with better advice than Vault's refusal has, or empty unless the node belongs
-   * to another cluster than the newest snapshot.
-   */
+  /** Returns better advice if the node belongs to another cluster than the newest snapshot. */
   public static Optional<VaultException> explainIfClusterChanged(
       VaultException refusal, ActiveNode node, Optional<BucketObject> newestSnapshot) {
     Optional<String> otherClusterId =
@@ -21,14 +18,12 @@ public final class ChangedClusterAdvice {
     if (refusal.canRetry() || otherClusterId.isEmpty()) {
       return Optional.empty();
     }
+    String otherId = Printable.escapeLine(otherClusterId.get());
     return refusal
         .messageWithoutAdvice()
-        .map(refusalMessage ->
+        .map(message ->
             new VaultException(
                 "%s. This cluster's ID (%s) differs from the last snapshot's (%s). Check VAULT_ADDR (the stack parameter VaultAddr). If the cluster was wiped and initialized again, follow docs/outage/cluster-lost.md"
-                    .formatted(
-                        refusalMessage,
-                        node.clusterId(),
-                        Printable.escapeLine(otherClusterId.get()))));
+                    .formatted(message, node.clusterId(), otherId)));
   }
 }

@@ -6,7 +6,6 @@ import java.util.function.LongConsumer;
 /** Receives the progress of a backup's long stages, such as the download and the upload. */
 @FunctionalInterface
 public interface ProgressListener {
-  /** Ignores the progress. */
   ProgressListener NONE = (stage, bytes, sizeBytes) -> {};
 
   /**
@@ -19,10 +18,7 @@ public interface ProgressListener {
    */
   void onProgress(String stage, long bytes, Optional<Long> sizeBytes);
 
-  /**
-   * Returns a callback that takes the bytes done so far, and reports them for one stage of known
-   * size.
-   */
+  /** Returns a callback that reports the bytes done so far in one stage of known size. */
   default LongConsumer forStage(String stage, long sizeBytes) {
     return bytes -> onProgress(stage, bytes, Optional.of(sizeBytes));
   }

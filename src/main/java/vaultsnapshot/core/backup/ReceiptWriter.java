@@ -17,10 +17,7 @@ import vaultsnapshot.core.vault.login.SessionEndResult;
 
 /** Writes the receipts of snapshots, and rebuilds lost ones. */
 record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
-  /**
-   * The delay between checks for a missing receipt. Another run may have stored the snapshot just
-   * now, and may still be writing its receipt.
-   */
+  /** Another run may have stored the snapshot just now, and may still be writing its receipt. */
   private static final Duration RECEIPT_POLL_INTERVAL = Duration.ofSeconds(1);
 
   private static final int MAX_WAITS = 3;
@@ -62,10 +59,7 @@ record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
     }
   }
 
-  /**
-   * Stores the receipt. If the request fails but S3 has a receipt for the same snapshot, that
-   * counts as success, because S3's response may have been lost.
-   */
+  /** Succeeds if S3 has this snapshot's receipt afterwards, because its response can be lost. */
   private void put(Receipt receipt, SnapshotCatalog catalog)
       throws IOException, InterruptedException {
     try {
@@ -94,16 +88,14 @@ record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
   private Receipt rebuild() throws IOException, InterruptedException {
     SnapshotCatalog catalog = run.catalog();
     BucketObject objectVersion = catalog.find(name).orElseThrow(() -> deletedSnapshotError());
+    ProgressListener listener = run.dependencies().progressListener();
     LongConsumer onBytes =
-        run.dependencies()
-            .progressListener()
-            .forStage(BackupStage.READ_BACK.label(), objectVersion.sizeBytes());
+        listener.forStage(BackupStage.READ_BACK.label(), objectVersion.sizeBytes());
+    StageTimer timer = state.stageTimer();
     VerifiedSnapshot snapshot;
     try {
       snapshot =
-          state
-              .stageTimer()
-              .callStage(BackupStage.READ_BACK, () -> catalog.verify(objectVersion, onBytes));
+          timer.callStage(BackupStage.READ_BACK, () -> catalog.verify(objectVersion, onBytes));
     } catch (DamagedArchiveException damaged) {
       state.recordOutcome(RunState.StorageOutcome.UNUSABLE);
       throw new ExplainedException(
@@ -113,7 +105,12 @@ record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
     }
     Receipt receipt =
         Receipt.of(
-            name, objectVersion, snapshot, 1, Optional.empty(), state.stageTimer().durations());
+            name,
+            objectVersion,
+            snapshot,
+            /* attempts= */ 1,
+            /* tokenRevoked= */ Optional.empty(),
+            timer.durations());
     put(receipt, catalog);
     return receipt.withStatus(ReceiptStatus.ALREADY_STORED);
   }

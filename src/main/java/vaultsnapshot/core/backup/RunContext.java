@@ -11,7 +11,6 @@ import vaultsnapshot.core.event.BackupRequest;
 import vaultsnapshot.core.vault.ElectionWait;
 import vaultsnapshot.core.vault.VaultClient;
 import vaultsnapshot.core.vault.discovery.ActiveNode;
-import vaultsnapshot.core.vault.http.VaultException;
 
 /**
  * What is fixed when a backup or a setup check starts. {@link RunState} has what changes.
@@ -27,7 +26,6 @@ public record RunContext(
     Instant cleanUpDeadline) {
   private static final Duration MAX_REVOCATION_TIME = Duration.ofSeconds(10);
 
-  /** Returns the name of the snapshot to store. */
   public SnapshotName snapshotName() {
     return nameAt(request.scheduledAt());
   }
@@ -52,7 +50,6 @@ public record RunContext(
     return dependencies.catalog().bucket().settings();
   }
 
-  /** Returns the catalog with this run's deadline. */
   public SnapshotCatalog catalog() {
     return dependencies.catalog().withDeadline(deadline);
   }
@@ -61,11 +58,7 @@ public record RunContext(
     return dependencies.clock().instant();
   }
 
-  /**
-   * Finds the active node.
-   *
-   * @throws VaultException if the cluster has none for longer than an election takes
-   */
+  /** Finds the active node. Fails if the cluster has none for longer than an election takes. */
   ActiveNode findActiveNode(VaultClient vault) throws IOException, InterruptedException {
     ElectionWait electionWait = new ElectionWait(dependencies.clock(), dependencies.sleeper());
     return electionWait.findActiveNodeForBackup(vault, dependencies.log(), deadline);

@@ -25,10 +25,7 @@ final class RunState {
         "The snapshot is stored and complete, and you can restore it. Only its receipt (a .json metadata file) is missing. The next daily backup audit will tell you how to create that file."),
     WITH_RECEIPT(
         "The snapshot and its receipt (.json metadata file) were stored before this happened, so the backup is usable."),
-    /**
-     * A snapshot with this run's name already existed, but it was deleted, is damaged, or comes
-     * from another cluster.
-     */
+    /** A snapshot with this run's name existed, but is deleted, damaged or another cluster's. */
     UNUSABLE("This run stored nothing."),
     ALREADY_STORED("An earlier run had stored the snapshot, so this run stored nothing.");
 
@@ -59,10 +56,7 @@ final class RunState {
     storageOutcome = outcome;
   }
 
-  /**
-   * Runs the transfer, or one phase of it, with retries. All phases share one attempt counter,
-   * which the receipt reports.
-   */
+  /** Runs the transfer, or one phase of it. All phases share one attempt counter. */
   <T> T runWithRetries(Task<T> transfer) throws IOException, InterruptedException {
     return transferRetries.run(transfer);
   }
@@ -80,12 +74,10 @@ final class RunState {
     return sessionEndResult;
   }
 
-  /** Returns an exception that says what failed and what is stored now. */
   BackupException toException(Exception cause) {
     return new BackupException(stageTimer.currentStage().label(), describeOutcome(), cause);
   }
 
-  /** Returns an exception that says what was interrupted and what is stored now. */
   InterruptedException toInterruptedException(InterruptedException cause) {
     InterruptedException interruption =
         new InterruptedException(

@@ -28,9 +28,10 @@ final class StageTimer {
     this.log = log;
   }
 
-  /** Runs a stage, and returns its result. */
   <T> T callStage(BackupStage newStage, Task<T> task) throws IOException, InterruptedException {
-    Optional<BackupStage> outerStage = enter(newStage);
+    Optional<BackupStage> outerStage = runningStage;
+    runningStage = Optional.of(newStage);
+    currentStage = newStage;
     Instant start = clock.instant();
     T result;
     try {
@@ -42,24 +43,13 @@ final class StageTimer {
     return result;
   }
 
-  /** Runs a stage that has no result. */
   void runStage(BackupStage newStage, IoRunnable action) throws IOException, InterruptedException {
-    Optional<BackupStage> outerStage = enter(newStage);
-    Instant start = clock.instant();
-    try {
-      action.run();
-    } finally {
-      runningStage = outerStage;
-    }
-    complete(newStage, start);
-  }
-
-  /** Returns the stage that was running before. */
-  private Optional<BackupStage> enter(BackupStage newStage) {
-    Optional<BackupStage> outerStage = runningStage;
-    runningStage = Optional.of(newStage);
-    currentStage = newStage;
-    return outerStage;
+    callStage(
+        newStage,
+        () -> {
+          action.run();
+          return true;
+        });
   }
 
   private void complete(BackupStage completedStage, Instant start) {
@@ -77,10 +67,7 @@ final class StageTimer {
     return currentStage;
   }
 
-  /**
-   * Returns the time spent in each stage, summed over all attempts, in the order in which the
-   * stages first completed.
-   */
+  /** Returns the total time of each stage's successful runs, in order of first completion. */
   Map<String, Duration> durations() {
     return new LinkedHashMap<>(durations);
   }

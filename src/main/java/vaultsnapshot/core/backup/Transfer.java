@@ -49,11 +49,7 @@ final class Transfer {
    */
   private Optional<VaultSession> session = Optional.empty();
 
-  /**
-   * Creates a transfer, to be run once.
-   *
-   * @param previousSnapshot the newest snapshot in the bucket
-   */
+  /** Creates a transfer, to be run once. {@code previousSnapshot} is the bucket's newest. */
   Transfer(
       RunContext run,
       RunState state,
@@ -147,10 +143,7 @@ final class Transfer {
     return uploadedBytes;
   }
 
-  /**
-   * Revokes a token that the run logged in for, or renews a token that it was given. Logs a warning
-   * if that fails.
-   */
+  /** Revokes a token that the run logged in for, or renews one that it was given. */
   private void endSession() throws InterruptedException {
     if (session.isEmpty()) {
       return;
@@ -226,10 +219,7 @@ final class Transfer {
     return run.dependencies().settings().isSamLocal() ? TakenBy.LOCAL : TakenBy.FUNCTION;
   }
 
-  /**
-   * Completes the multipart upload. S3 rejects the request unless the uploaded bytes have the size
-   * and CRC32C of the verified snapshot.
-   */
+  /** S3 rejects the commit unless the upload has the verified snapshot's size and CRC32C. */
   private CommittedSnapshot commit(SnapshotUpload upload, VerifiedSnapshot snapshot)
       throws IOException, InterruptedException {
     try {
@@ -245,11 +235,7 @@ final class Transfer {
     }
   }
 
-  /**
-   * Runs a stage, and fails if it isn't done by the run's deadline.
-   *
-   * @param abort an action that unblocks a pending read when the deadline passes
-   */
+  /** Runs a stage. At the run's deadline, calls {@code abort} to unblock a read, and fails. */
   private <T> T callStageWithDeadline(BackupStage stage, Callable<T> call, Runnable abort)
       throws IOException, InterruptedException {
     try {
@@ -263,22 +249,14 @@ final class Transfer {
     return withProgress(download.body(), Optional.empty());
   }
 
-  /**
-   * Wraps a stream so that reading it reports progress. The progress is attributed to the stage
-   * that is running now, so call this method within that stage.
-   */
+  /** Reports the reads as progress of the current stage, so call this within that stage. */
   private InputStream withProgress(InputStream stream, Optional<Long> sizeBytes) {
     String stage = stageTimer.currentStage().label();
     ProgressListener listener = run.dependencies().progressListener();
     return new ProgressInputStream(stream, bytes -> listener.onProgress(stage, bytes, sizeBytes));
   }
 
-  /**
-   * A download in progress.
-   *
-   * @param node the node that serves the snapshot, after redirects
-   * @param takenAt when the download began
-   */
+  /** A download that began at {@code takenAt}. {@code node} serves it, after any redirects. */
   private record Download(SnapshotDownload body, ActiveNode node, Instant takenAt)
       implements AutoCloseable {
     @Override
@@ -287,6 +265,6 @@ final class Transfer {
     }
   }
 
-  /** A verified snapshot in a temporary file. */
+  /** A verified snapshot in a temporary file. The closed download supplies its metadata. */
   private record StagedSnapshot(StagedFile file, VerifiedSnapshot content, Download download) {}
 }

@@ -24,21 +24,12 @@ public record LastAudit(
     List<String> problems,
     Optional<ReplicationStatus> copy,
     Optional<String> toolVersion) {
-  /**
-   * The size limit for reading an audit record. With 100,000 snapshots, a record has about 15 MB.
-   */
+  /** The size limit for reading a record. With 100,000 snapshots, a record has about 15 MB. */
   public static final int MAX_BYTES = 64 << 20;
 
-  /**
-   * The prefix of a defect message for a damaged snapshot. Don't reword it, because stored audit
-   * records contain it.
-   */
+  /** Don't reword this or the next prefix, because stored audit records contain them. */
   public static final String DAMAGED_MESSAGE_PREFIX = "The snapshot is damaged";
 
-  /**
-   * The prefix of a defect message for a failed read from S3. Don't reword it, because stored audit
-   * records contain it.
-   */
   public static final String UNREADABLE_MESSAGE_PREFIX = "The audit couldn't read the snapshot";
 
   /**
@@ -46,7 +37,6 @@ public record LastAudit(
    *
    * @param key the snapshot's S3 key
    * @param storedAt when S3 stored the object. A different time shows that the object was replaced
-   * @param defect the problem that an audit found with the snapshot, if any
    */
   public record SnapshotVerdict(String key, Instant storedAt, Optional<String> defect) {}
 
@@ -82,10 +72,7 @@ public record LastAudit(
     return defect.startsWith(DAMAGED_MESSAGE_PREFIX) && !isOnlyArchived;
   }
 
-  /**
-   * Returns a short reason if the backup audit found this snapshot damaged or moved, or couldn't
-   * read it.
-   */
+  /** Returns a short reason if the audit found this snapshot damaged, moved or unreadable. */
   public Optional<String> summarizeDefectOf(ListedSnapshot snapshot) {
     for (SnapshotVerdict verdict : snapshots) {
       if (verdict.key().equals(snapshot.name().key())

@@ -8,16 +8,11 @@ import vaultsnapshot.core.s3.BucketObject;
  * A snapshot in a listing of the bucket.
  *
  * @param storedAt when S3 began to store the object; lifecycle rules count their days from then
- * @param storageClass the object's storage class, such as {@code STANDARD}
- * @param hasReceipt whether the bucket contains the snapshot's receipt
  */
 public record ListedSnapshot(
     SnapshotName name, Instant storedAt, long sizeBytes, String storageClass, boolean hasReceipt) {
 
-  /**
-   * Returns whether the snapshot is in an archive storage class, such as Glacier. It is still
-   * readable while a restored copy exists.
-   */
+  /** An archive storage class, such as Glacier, is only readable while a restored copy exists. */
   public boolean isArchived() {
     return BucketObject.ARCHIVE_STORAGE_CLASSES.contains(storageClass);
   }

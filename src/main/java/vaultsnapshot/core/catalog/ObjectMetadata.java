@@ -44,13 +44,7 @@ public final class ObjectMetadata {
 
   private ObjectMetadata() {}
 
-  /**
-   * Returns the metadata to store with a new snapshot.
-   *
-   * @param requestId the ID of the backup run, which in Lambda is the request ID
-   * @param previousSnapshot the newest snapshot that is already stored
-   * @param days the current retention settings, which later backups compare with their own
-   */
+  /** Returns a new snapshot's metadata. Later backups compare {@code days} with their own. */
   public static Map<String, String> forNewSnapshot(
       String requestId,
       ActiveNode node,
@@ -68,15 +62,13 @@ public final class ObjectMetadata {
     metadata.put(ACTIVE_NODE, node.address().toString());
     metadata.put(APPLIED_INDEX, Long.toString(node.raftAppliedIndex()));
     metadata.put(TAKEN_AT, takenAt.toString());
-    previousSnapshot.ifPresent(
-        earlierSnapshot -> metadata.put(PREVIOUS_KEY, earlierSnapshot.key()));
-    previousSnapshot
-        .flatMap(earlierSnapshot ->
-            describeClusterChange(
-                earlierSnapshot,
-                Optional.of(node.clusterId()),
-                Optional.of(node.raftAppliedIndex())))
-        .ifPresent(reason -> metadata.put(CLUSTER_CHANGE, reason));
+    if (previousSnapshot.isPresent()) {
+      BucketObject previous = previousSnapshot.get();
+      metadata.put(PREVIOUS_KEY, previous.key());
+      describeClusterChange(
+              previous, Optional.of(node.clusterId()), Optional.of(node.raftAppliedIndex()))
+          .ifPresent(reason -> metadata.put(CLUSTER_CHANGE, reason));
+    }
     metadata.put(CRYPTO_PROVIDER, NativeCrypto.describeProvider());
     metadata.put(TOOL_VERSION, Version.NUMBER);
     metadata.put(TAKEN_BY, RecordJson.jsonName(takenBy));
@@ -86,10 +78,7 @@ public final class ObjectMetadata {
     return metadata;
   }
 
-  /**
-   * Returns whether the deployed function took the snapshot. Releases up to 0.10 didn't record
-   * that.
-   */
+  /** Returns empty for snapshots of releases up to 0.10, which didn't record what took them. */
   static Optional<Boolean> isFromFunction(BucketObject object) {
     return text(object, TAKEN_BY).map(RecordJson.jsonName(TakenBy.FUNCTION)::equals);
   }
@@ -99,10 +88,7 @@ public final class ObjectMetadata {
     return text(object, RETENTION_DAYS).flatMap(RetentionDays::parse);
   }
 
-  /**
-   * Returns whether the backup that took this snapshot recorded a different or rebuilt cluster
-   * since the previous snapshot.
-   */
+  /** Returns whether this snapshot's backup noticed a different or rebuilt cluster. */
   static boolean hasClusterChangeMark(BucketObject object) {
     return text(object, CLUSTER_CHANGE).isPresent();
   }
@@ -117,15 +103,12 @@ public final class ObjectMetadata {
     // the snapshot with the earlier name has the later data.
     boolean isOutOfOrder =
         takenAt(older).flatMap(time -> takenAt(newer).map(time::isAfter)).orElse(false);
-    BucketObject laterSnapshot = isOutOfOrder ? older : newer;
-    return describeClusterChange(
-            isOutOfOrder ? newer : older,
-            laterSnapshot.clusterId(),
-            longValue(laterSnapshot, APPLIED_INDEX))
-        .isPresent();
+    BucketObject first = isOutOfOrder ? newer : older;
+    BucketObject last = isOutOfOrder ? older : newer;
+    Optional<Long> lastIndex = longValue(last, APPLIED_INDEX);
+    return describeClusterChange(first, last.clusterId(), lastIndex).isPresent();
   }
 
-  /** Returns the S3 user metadata value with this name, if the object has it. */
   public static Optional<String> text(BucketObject object, String name) {
     return Optional.ofNullable(object.metadata().get(name));
   }
@@ -135,9 +118,7 @@ public final class ObjectMetadata {
     return text(object, name).filter(value -> value.matches("\\d{1,18}")).map(Long::valueOf);
   }
 
-  /**
-   * Returns a metadata value as an int; empty if the value is missing, too large or not a number.
-   */
+  /** Returns empty if the value is missing, too large or not a number. */
   public static Optional<Integer> intValue(BucketObject object, String name) {
     return longValue(object, name).filter(value -> value <= Integer.MAX_VALUE).map(Long::intValue);
   }
@@ -160,16 +141,11 @@ public final class ObjectMetadata {
     }
   }
 
-  /** Describes a snapshot's cluster by its address and cluster ID, for messages. */
   public static String describeCluster(BucketObject object) {
+    String address = text(object, ACTIVE_NODE).orElse("an unknown address");
     return object
         .clusterId()
-        .map(id ->
-            "the cluster at "
-                + text(object, ACTIVE_NODE).orElse("an unknown address")
-                + " (ID "
-                + id
-                + ")")
+        .map(id -> "the cluster at %s (ID %s)".formatted(address, id))
         .orElse("an unknown cluster");
   }
 

@@ -61,7 +61,6 @@ public record Receipt(
       Optional<Boolean> tokenRevoked,
       String cryptoProvider,
       Map<String, Duration> durations) {
-    /** Copies the durations, and keeps their order. */
     public Run {
       durations = Collections.unmodifiableMap(new LinkedHashMap<>(durations));
     }
@@ -172,9 +171,8 @@ public record Receipt(
   }
 
   /**
-   * Returns the percentage by which this snapshot is smaller than the previous snapshot, in bytes
-   * or in entries, whichever dropped more. If both receipts record the size of the long-lived data,
-   * only those sizes are compared.
+   * Returns by what percentage this snapshot has shrunk, in bytes or in entries, whichever is more.
+   * If both receipts record the size of the long-lived data, only those sizes are compared.
    */
   public long sizeDropPercent(Receipt previous) {
     if (content.lasting.isPresent() && previous.content.lasting.isPresent()) {
@@ -194,20 +192,14 @@ public record Receipt(
     return dropPercent(previousBytes, object.sizeBytes);
   }
 
-  /**
-   * Returns the decrease in percent, or 0 if there is none. Rounds up, so that a drop slightly
-   * above the alarm's threshold still triggers the alarm.
-   */
+  /** Rounds up, so that a drop slightly above the alarm's threshold still triggers the alarm. */
   private static long dropPercent(long previousSize, long currentSize) {
     return currentSize >= previousSize
         ? 0
         : Math.ceilDiv((previousSize - currentSize) * 100, previousSize);
   }
 
-  /**
-   * Returns the receipt as flat, indented JSON. The status, location and size come first, because
-   * people look for them first.
-   */
+  /** Puts the status, location and size first, because people look for them first. */
   public String toJson() {
     JsonObject json = new JsonObject();
     for (Map.Entry<String, JsonElement> field : RecordJson.toObject(this).entrySet()) {
@@ -225,13 +217,7 @@ public record Receipt(
     return RecordJson.format(orderedJson);
   }
 
-  /**
-   * Parses a receipt's JSON. Unknown fields are ignored.
-   *
-   * @param receiptKey the receipt's S3 key, for the error message
-   * @throws InvalidInputException if the text isn't JSON, or a field is missing or has the wrong
-   *     type
-   */
+  /** Parses a receipt, and ignores unknown fields. Error messages name {@code receiptKey}. */
   public static Receipt fromJson(String receiptKey, String text) throws InvalidInputException {
     JsonObject json =
         Json.parseObject(text)

@@ -14,10 +14,7 @@ import vaultsnapshot.core.s3.BucketObject;
  *     snapshots that were stored before replication was enabled
  */
 public record ReplicationStatus(String replica, Instant expectedSince, State state) {
-  /**
-   * How long replication may take before it counts as stuck. S3 copies most objects within 15
-   * minutes, but large objects can take hours.
-   */
+  /** S3 copies most objects within 15 minutes, but large objects can take hours. */
   private static final Duration MAX_DELAY = Duration.ofHours(6);
 
   public enum State {
@@ -27,10 +24,7 @@ public record ReplicationStatus(String replica, Instant expectedSince, State sta
     WAITING,
     /** No replication rule applies to the snapshot, so S3 reports no status. */
     STOPPED,
-    /**
-     * A snapshot's replication status is still PENDING after the allowed delay, for example because
-     * the replica bucket is unavailable.
-     */
+    /** A snapshot is still PENDING after the allowed delay, as if the replica is unavailable. */
     STUCK,
     /** S3 has given up replicating a snapshot. */
     FAILED
@@ -71,10 +65,8 @@ public record ReplicationStatus(String replica, Instant expectedSince, State sta
 
   private static State stateOf(SnapshotCatalog catalog, ListedSnapshot snapshot)
       throws IOException, InterruptedException {
-    return switch (catalog
-        .find(snapshot.name())
-        .flatMap(BucketObject::replicationStatus)
-        .orElse("")) {
+    Optional<BucketObject> object = catalog.find(snapshot.name());
+    return switch (object.flatMap(BucketObject::replicationStatus).orElse("")) {
       // S3's API reference has both spellings.
       case "COMPLETED", "COMPLETE" -> State.OK;
       case "PENDING" -> State.STUCK;
@@ -83,10 +75,7 @@ public record ReplicationStatus(String replica, Instant expectedSince, State sta
     };
   }
 
-  /**
-   * Returns what is wrong with replication and how to fix it, or nothing if it works. The text
-   * stays the same while the problem lasts.
-   */
+  /** Returns what is wrong and how to fix it. The text stays the same while the problem lasts. */
   public Optional<String> problem() {
     String batchAdvice =
         " Then copy the missing snapshots with S3 Batch Replication (docs/setup/replica.md).";

@@ -19,9 +19,7 @@ import vaultsnapshot.core.config.RetentionDays;
  * backups needs no special rule.
  */
 public final class Retention {
-  /**
-   * How many of the newest snapshots never expire. Scheduled and manual snapshots count separately.
-   */
+  /** This many of the newest scheduled snapshots never expire, and as many manual ones. */
   private static final int NEWEST_KEPT_COUNT = 3;
 
   private Retention() {}
@@ -42,11 +40,8 @@ public final class Retention {
       // Never start the period before the snapshot was stored. That can be hours after the time in
       // its name, because Lambda can deliver an event late.
       Instant effectiveStart = start.isAfter(snapshot.storedAt()) ? start : snapshot.storedAt();
-      return new RetentionPeriod(
-          snapshot,
-          Optional.of(tier),
-          effectiveStart.plus(Duration.ofDays(tier.daysToKeep(days))),
-          false);
+      Instant end = effectiveStart.plus(Duration.ofDays(tier.daysToKeep(days)));
+      return new RetentionPeriod(snapshot, Optional.of(tier), end, /* isLongTerm= */ false);
     }
 
     public SnapshotName name() {
@@ -80,11 +75,7 @@ public final class Retention {
     }
   }
 
-  /**
-   * Returns each snapshot's retention period.
-   *
-   * @param snapshots all snapshots of the cluster
-   */
+  /** Returns each snapshot's retention period, given all snapshots of the cluster. */
   public static List<RetentionPeriod> periodsOf(
       Collection<ListedSnapshot> snapshots, RetentionDays days) {
     return computePeriods(snapshots, days, NEWEST_KEPT_COUNT);
@@ -119,25 +110,15 @@ public final class Retention {
         } else {
           LocalDate previousSnapshotDay =
               i == 0 ? LocalDate.MIN : scheduledDay(oldestFirst.get(i - 1), 0);
-          periods.add(
-              periodOfScheduled(
-                  previousSnapshotDay,
-                  snapshot,
-                  oldestFirst.get(Math.min(i + 1, oldestFirst.size() - 1)),
-                  days));
+          ListedSnapshot next = oldestFirst.get(Math.min(i + 1, oldestFirst.size() - 1));
+          periods.add(periodOfScheduled(previousSnapshotDay, snapshot, next, days));
         }
       }
     }
     return periods;
   }
 
-  /**
-   * Returns a scheduled snapshot's retention period, which is the longest among the tiers that the
-   * snapshot qualifies for.
-   *
-   * @param previousSnapshotDay the UTC date of the previous scheduled snapshot
-   * @param nextSnapshot the next scheduled snapshot
-   */
+  /** Returns the longest period among the tiers that a scheduled snapshot qualifies for. */
   private static RetentionPeriod periodOfScheduled(
       LocalDate previousSnapshotDay,
       ListedSnapshot snapshot,

@@ -38,7 +38,6 @@ public record RetentionDecrease(
             keptUnderOldDays.contains(period.name()) && !period.end().isAfter(appliesAt.get()));
   }
 
-  /** Returns the message for users. */
   public String describe() {
     return "RetentionDays was lowered from %s to %s. Starting %s, snapshots that are older than the new periods will expire. If this is a mistake, deploy the previous value before then. Otherwise, no action is needed."
         .formatted(

@@ -43,7 +43,6 @@ public final class RetentionHistory {
   private final Optional<RetentionDays> currentSetting;
   private final List<ListedSnapshot> oldestFirst;
 
-  /** A cache of the metadata that was read from S3. */
   private final Map<SnapshotName, BucketObject> objectCache = new HashMap<>();
 
   public RetentionHistory(SnapshotCatalog catalog, SnapshotListing listing) {
@@ -174,11 +173,7 @@ public final class RetentionHistory {
     return setting.isPresent() && !setting.get().maxPerTier(newDays).isAtLeast(oldDays);
   }
 
-  /**
-   * Returns whether a decrease has waited long enough.
-   *
-   * @param firstAfterDecrease the oldest snapshot in the bucket that has the new setting
-   */
+  /** {@code firstAfterDecrease} is the oldest remaining snapshot that has the new setting. */
   private boolean isDelayOver(
       ListedSnapshot firstAfterDecrease, Instant time, RetentionDays newDays)
       throws IOException, InterruptedException {

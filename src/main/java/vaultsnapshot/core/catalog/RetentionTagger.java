@@ -35,7 +35,6 @@ public final class RetentionTagger {
    */
   private static final int MAX_UNCHANGED_PER_HOUR = 5;
 
-  /** How many snapshots in a row may fail to be tagged before the tagger skips the rest. */
   private static final int MAX_FAILURES_IN_A_ROW = 5;
 
   private final SnapshotCatalog catalog;
@@ -48,11 +47,8 @@ public final class RetentionTagger {
   }
 
   /**
-   * Tags the expired snapshots and their receipts.
-   *
-   * @return how many snapshots were tagged
-   * @throws IOException if some snapshots couldn't be tagged. One failure doesn't stop the tagging
-   *     of the other snapshots
+   * Tags the expired snapshots and their receipts, and returns the number of snapshots. If one
+   * fails, it tags the others before it throws.
    */
   public int tagExpired() throws IOException, InterruptedException {
     SnapshotListing listing = catalog.readListing();

@@ -25,7 +25,6 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
  *     to add
  * @param addressesOfOtherEnvironments the Vault addresses of a new stack that another SAM
  *     environment also uses, mapped to that environment's name
- * @param hasSubnets whether the function will run in VPC subnets
  * @param hasGatewayHeaders whether the secret has HTTP headers for a gateway in front of Vault, or
  *     will be created with the user's headers
  * @param unverifiedAddress the Vault address whose certificate the existing secret's CAs don't
@@ -77,10 +76,7 @@ public record SetupPlan(
     return missingParts.isEmpty() && changedParameters.isEmpty();
   }
 
-  /**
-   * Returns a copy of this plan that appends the individual nodes' addresses to the VaultAddr
-   * parameter.
-   */
+  /** Returns a copy that appends the individual nodes' addresses to the VaultAddr parameter. */
   public SetupPlan withNodeAddresses() {
     List<URI> allAddresses =
         Stream.concat(addresses.stream(), optionalNodeAddresses.stream()).toList();
@@ -101,9 +97,7 @@ public record SetupPlan(
         unverifiedAddress);
   }
 
-  /**
-   * Returns a copy of this plan that also stores the user's custom HTTP headers in the new secret.
-   */
+  /** Returns a copy that also stores the user's custom HTTP headers in the new secret. */
   public SetupPlan withGatewayHeaders() {
     return new SetupPlan(
         request,

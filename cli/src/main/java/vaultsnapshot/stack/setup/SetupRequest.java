@@ -65,10 +65,7 @@ public record SetupRequest(
     return chosenEnvironment;
   }
 
-  /**
-   * Returns whether this SAM environment, or another one with the same stack name, is already set
-   * up for a cluster.
-   */
+  /** Returns whether an environment with this one's stack name is already set up. */
   private static boolean isTaken(SamEnvironment environment) throws InvalidInputException {
     return environment.environmentsThatAreSetUp().stream()
         .anyMatch(

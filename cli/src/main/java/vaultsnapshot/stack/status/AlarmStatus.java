@@ -29,10 +29,7 @@ record AlarmStatus(
     FunctionLog backupLog,
     FunctionLog auditLog,
     Instant now) {
-  /**
-   * The one alarm that intentionally has no alarm action, and so isn't reported as muted.
-   * NewAuditProblemsAlarm sends the email about audit problems instead.
-   */
+  /** This alarm has no action on purpose: NewAuditProblemsAlarm sends the email instead. */
   private static final String ALARM_WITHOUT_ACTION = "AuditProblemsAlarm";
 
   Health read() throws ExplainedException {
@@ -66,10 +63,9 @@ record AlarmStatus(
       }
       if (alarm.stateValue() == StateValue.ALARM) {
         states.add(title);
-        problems.add(
-            new HealthProblem(
-                severity(title),
-                title + " is firing. " + firingAdvice(title, alarm, hasFailedRun)));
+        Severity severity = severity(title);
+        String advice = firingAdvice(title, alarm, hasFailedRun);
+        problems.add(new HealthProblem(severity, title + " is firing. " + advice));
       }
       if (alarm.alarmActions().isEmpty() && !title.equals(ALARM_WITHOUT_ACTION)) {
         states.add(title + " muted");
@@ -102,10 +98,6 @@ record AlarmStatus(
     return new Health(state, Optional.empty(), problems, findings);
   }
 
-  /**
-   * Checks that alerts are delivered: mute rules, the last attempt to publish, and the SNS
-   * subscription.
-   */
   private List<StackFinding> checkDelivery(Map<String, String> alarmNames) {
     List<StackFinding> findings = new ArrayList<>(new MuteRules(stack.account()).check(alarmNames));
     findings.addAll(new AlarmHistory(stack).check());
@@ -130,6 +122,7 @@ record AlarmStatus(
   }
 
   private String firingAdvice(String title, MetricAlarm alarm, boolean hasFailedRun) {
+    // Search every related log, not only until the first error, because the status shows each.
     List<LoggedError> errors =
         relatedLogs(title).stream().flatMap(log -> log.findError().stream()).toList();
     if (!errors.isEmpty()) {

@@ -27,26 +27,16 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
   /** CloudWatch keeps hourly points for this many days. */
   public static final int HOURLY_RETENTION_DAYS = 455;
 
-  /**
-   * The name of the metric for restore tests. Its value is 0 for a test that passed, and 1 for one
-   * that failed.
-   */
+  /** This metric is 0 for a restore test that passed, and 1 for one that failed. */
   static final String RESTORE_TEST_FAILED = "RestoreTestFailed";
 
   static final Duration HOUR = Duration.ofHours(1);
   static final Duration DAY = Duration.ofDays(1);
 
-  /**
-   * How far back to query with a period of one minute. CloudWatch keeps such data points for 15
-   * days, so this leaves a margin of one day.
-   */
+  /** CloudWatch keeps one-minute data points for 15 days, so this leaves a margin of one day. */
   private static final Duration MINUTE_POINTS_RETENTION = Duration.ofDays(14);
 
-  /**
-   * A metric's maximum value during one period.
-   *
-   * @param time the start of the period
-   */
+  /** A metric's maximum value during the period that starts at {@code time}. */
   record Point(Instant time, double value) {}
 
   static ClusterMetrics of(BackupStack stack) {
@@ -68,15 +58,11 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
                 request -> request.namespace(Metrics.NAMESPACE).metricData(result)));
   }
 
-  /**
-   * Returns a metric's newest data point. It finds the last week with data, and then narrows that
-   * down to the day, the hour and the minute.
-   */
   Optional<Point> readLastPoint(String name, Instant now) throws ExplainedException {
     return readLastPoint(metric(name), now);
   }
 
-  /** Returns the newest data point of a metric in any namespace. */
+  /** Finds the last week with data, and narrows that down to the day, hour and minute. */
   Optional<Point> readLastPoint(Metric metric, Instant now) throws ExplainedException {
     Instant end = now.truncatedTo(ChronoUnit.DAYS).plus(DAY);
     Instant start = end.minus(Duration.ofDays(HOURLY_RETENTION_DAYS));
@@ -125,10 +111,7 @@ public record ClusterMetrics(AwsAccount account, String cluster) {
             cloudWatch -> cloudWatch.getMetricDataPaginator(request).stream().toList()));
   }
 
-  /**
-   * Collects the data points. CloudWatch returns 200 even if reading the metric failed or was
-   * denied, so each result's status is checked.
-   */
+  /** Checks each result's status, because CloudWatch returns 200 even if a read failed. */
   static List<Point> collectPoints(String name, List<GetMetricDataResponse> pages)
       throws ExplainedException {
     List<Point> points = new ArrayList<>();

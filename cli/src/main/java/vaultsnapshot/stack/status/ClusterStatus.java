@@ -43,10 +43,7 @@ public record ClusterStatus(
         List.of());
   }
 
-  /**
-   * Returns a copy with this stack version, such as one that the function has just reported. It
-   * replaces the version from the last backup audit.
-   */
+  /** Replaces the version from the last audit, as with one that the function has just reported. */
   public ClusterStatus withVersion(StackVersion reportedVersion) {
     return new ClusterStatus(
         cluster,
@@ -62,10 +59,7 @@ public record ClusterStatus(
         stackNotes);
   }
 
-  /**
-   * Returns a copy without the alarm delivery findings that the {@code check} command also reports
-   * itself, so that they aren't shown twice.
-   */
+  /** Leaves out the alarm delivery findings, which {@code check} also reports itself. */
   public ClusterStatus withoutDeliveryFindings() {
     return new ClusterStatus(
         cluster,
@@ -85,10 +79,7 @@ public record ClusterStatus(
     return List.of(lastBackup, schedule, lastAudit, replication, restoreTest, alarms);
   }
 
-  /**
-   * Returns the problems of all columns, worst first. A problem that affects several columns
-   * appears only once.
-   */
+  /** Returns the distinct problems of all columns, worst first. */
   public List<HealthProblem> problems() {
     return columns().stream()
         .flatMap(column -> column.problems().stream())

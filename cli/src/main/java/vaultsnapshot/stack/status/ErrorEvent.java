@@ -49,16 +49,13 @@ record ErrorEvent(Instant time, String stream, Source source, String message) {
       return Optional.empty();
     }
     Optional<String> functionError = Json.text(line, "error");
-    return Optional.of(
-        functionError.isPresent()
-            ? of(
-                time,
-                stream,
-                Source.FUNCTION,
-                functionError
-                    .get()
-                    .replaceFirst("^(Backup|Bucket|Explained|InvalidInput)Exception: ", ""))
-            : of(time, stream, Source.RUNTIME, Json.text(line, "message").orElse(text)));
+    if (functionError.isEmpty()) {
+      return Optional.of(of(time, stream, Source.RUNTIME, Json.text(line, "message").orElse(text)));
+    }
+    // The function logs its exception's class name first, which users don't need.
+    String message =
+        functionError.get().replaceFirst("^(Backup|Bucket|Explained|InvalidInput)Exception: ", "");
+    return Optional.of(of(time, stream, Source.FUNCTION, message));
   }
 
   private static Optional<String> describeReport(JsonObject report) {
@@ -74,13 +71,10 @@ record ErrorEvent(Instant time, String stream, Source source, String message) {
 
   private static ErrorEvent of(Instant time, String stream, Source source, String text) {
     String line = Printable.escapeLine(text.strip().replaceAll("\\s+", " "));
-    return new ErrorEvent(
-        time,
-        stream,
-        source,
-        line.length() <= MAX_CHARACTERS
-            ? line
-            : line.substring(0, MAX_CHARACTERS) + "... (shortened)");
+    if (line.length() > MAX_CHARACTERS) {
+      line = line.substring(0, MAX_CHARACTERS) + "... (shortened)";
+    }
+    return new ErrorEvent(time, stream, source, line);
   }
 
   /**

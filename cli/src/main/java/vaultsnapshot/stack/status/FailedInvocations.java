@@ -14,10 +14,7 @@ import vaultsnapshot.stack.BackupStack;
  * log, and a manual backup still succeeds.
  */
 record FailedInvocations(BackupStack stack, Instant now) {
-  /**
-   * Returns the likely cause and its fix, if an invocation is known to have failed after {@code
-   * since}.
-   */
+  /** Returns the likely cause and its fix, if an invocation has failed after {@code since}. */
   Optional<String> findFailureAdvice(Instant since) {
     if (!stack.hasSchedule()) {
       return Optional.empty();

@@ -50,9 +50,7 @@ final class FunctionLog {
     this.searchStart = stack.createdAt();
   }
 
-  /**
-   * Excludes the errors before the function's last success. Call this before {@link #findError}.
-   */
+  /** Excludes the errors before the function's last success. Call it before {@link #findError}. */
   void ignoreErrorsBefore(Instant time) {
     if (time.isAfter(searchStart)) {
       searchStart = time;
@@ -72,10 +70,7 @@ final class FunctionLog {
     return error;
   }
 
-  /**
-   * Adds the result of the search, if there was one, to the function's status column. A failed
-   * search is only a note, so that it doesn't affect the exit code.
-   */
+  /** Adds the search's result, if any. A failure is only a note, so the exit code is unchanged. */
   Health addSearchResultTo(Health column) {
     List<StackFinding> findings = new ArrayList<>(column.findings());
     note.ifPresent(text -> findings.add(new StackFinding(Result.NOTE, "log", text)));
@@ -105,10 +100,7 @@ final class FunctionLog {
     }
   }
 
-  /**
-   * Returns the advice for a deleted log group. Neither the functions' roles nor a deployment
-   * recreate it.
-   */
+  /** Neither the functions' roles nor a deployment recreate a deleted log group. */
   private String recreateGroupAdvice(String group) {
     String options =
         stack.account().cliOptions() + " --log-group-name " + Printable.shellWord(group);

@@ -21,9 +21,7 @@ public record Gap(Kind kind, Instant from, Instant to) {
    */
   private static final Duration MAX_TIME_WITHOUT_DATA = Duration.ofHours(1);
 
-  /**
-   * The snapshot age that the hourly age check reports if the bucket has no snapshot: ten years.
-   */
+  /** The hourly age check reports this age, ten years, if the bucket has no snapshot. */
   private static final Duration AGE_WITHOUT_SNAPSHOT = Duration.ofDays(3_650);
 
   public enum Kind {

@@ -39,34 +39,25 @@ public record Health(
     this(state, time, problems, findings, Optional.empty());
   }
 
-  Health(String state, Optional<Instant> time, List<HealthProblem> problems) {
-    this(state, time, problems, List.of());
-  }
-
   static Health good(String state) {
-    return new Health(state, Optional.empty(), List.of());
+    return new Health(state, /* time= */ Optional.empty(), List.of(), List.of());
   }
 
   static Health bad(String state, Severity severity, String message) {
-    return new Health(state, Optional.empty(), List.of(new HealthProblem(severity, message)));
+    HealthProblem problem = new HealthProblem(severity, message);
+    return new Health(state, /* time= */ Optional.empty(), List.of(problem), List.of());
   }
 
   static Health unknown(IOException failure) {
     return bad(UNKNOWN, Severity.UNKNOWN, withoutRequestId(Failures.message(failure)));
   }
 
-  /**
-   * Removes AWS's request ID from an error message, so that the same error in several columns has
-   * identical text and is shown only once.
-   */
+  /** Without AWS's request ID, an error in several columns has one text, and is shown once. */
   private static String withoutRequestId(String message) {
     return message.replaceAll(", " + AwsErrorResponse.REQUEST_ID_PATTERN, "");
   }
 
-  /**
-   * Reads one status column. If that fails, returns the state "unknown" instead of throwing, so
-   * that the other columns are still shown.
-   */
+  /** Turns a failure into the state "unknown", so that the other columns are still shown. */
   static Health readOrUnknown(Task<Health> reader) throws InterruptedException {
     try {
       return reader.run();
@@ -92,10 +83,7 @@ public record Health(
     return problems;
   }
 
-  /**
-   * Returns the messages that are informational rather than problems: advice, and checks that were
-   * skipped for lack of a permission.
-   */
+  /** Returns advice, and the checks that were skipped for lack of a permission. */
   List<String> notes() {
     return findings.stream()
         .filter(finding -> finding.result() == Result.NOTE || finding.result() == Result.NOT_TRIED)
@@ -103,16 +91,9 @@ public record Health(
         .toList();
   }
 
-  /**
-   * Returns a copy without the alarm delivery findings that the {@code check} command also reports
-   * itself, so that they aren't shown twice.
-   */
   Health withoutDeliveryFindings() {
-    return new Health(
-        state,
-        time,
-        directProblems,
-        findings.stream().filter(finding -> !StackCheck.isAlarmDeliveryFinding(finding)).toList(),
-        error);
+    List<StackFinding> others =
+        findings.stream().filter(finding -> !StackCheck.isAlarmDeliveryFinding(finding)).toList();
+    return new Health(state, time, directProblems, others, error);
   }
 }

@@ -29,7 +29,6 @@ public record HealthHistory(String cluster, String maxAgeHours, List<Day> days, 
   /** The worst result of one day's backups, of its audits and of its restore tests. */
   public record Day(LocalDate date, Result backups, Result audits, Result restoreTests) {}
 
-  /** Reads the history from the day {@code firstDay} through today. */
   public static HealthHistory read(BackupStack stack, LocalDate firstDay, Instant now)
       throws ExplainedException {
     stack.requireUsable();
@@ -43,24 +42,19 @@ public record HealthHistory(String cluster, String maxAgeHours, List<Day> days, 
     List<Gap> gaps = Gap.find(ages, stack.maxSnapshotAge(), start, now);
     List<Gap> noDataGaps = Gap.noDataGaps(ages, start, now);
     Map<LocalDate, Result> backups = resultsByDay(ages, stack.maxSnapshotAge().toSeconds());
-    Map<LocalDate, Result> audits =
-        resultsByDay(metrics.readPoints(Metrics.AUDIT_PROBLEMS, start, end, ClusterMetrics.DAY), 0);
+    Map<LocalDate, Result> audits = readDailyResults(metrics, Metrics.AUDIT_PROBLEMS, start, end);
     Map<LocalDate, Result> tests =
-        resultsByDay(
-            metrics.readPoints(ClusterMetrics.RESTORE_TEST_FAILED, start, end, ClusterMetrics.DAY),
-            0);
+        readDailyResults(metrics, ClusterMetrics.RESTORE_TEST_FAILED, start, end);
+
     List<Day> days = new ArrayList<>();
     for (LocalDate date : firstDay.datesUntil(tomorrow).toList()) {
       Result backup = backups.getOrDefault(date, Result.NO_DATA);
       if (backup == Result.GOOD && overlaps(noDataGaps, date)) {
         backup = Result.NO_DATA;
       }
-      days.add(
-          new Day(
-              date,
-              backup,
-              audits.getOrDefault(date, Result.NO_DATA),
-              tests.getOrDefault(date, Result.NO_DATA)));
+      Result audit = audits.getOrDefault(date, Result.NO_DATA);
+      Result test = tests.getOrDefault(date, Result.NO_DATA);
+      days.add(new Day(date, backup, audit, test));
     }
     return new HealthHistory(stack.cluster(), stack.parameter("MaxAgeHours"), days, gaps);
   }
@@ -68,6 +62,12 @@ public record HealthHistory(String cluster, String maxAgeHours, List<Day> days, 
   /** Returns whether the metrics prove that no backup was overdue. */
   public boolean hasDataAndNoGaps() {
     return gaps.isEmpty() && days.stream().anyMatch(day -> day.backups() == Result.GOOD);
+  }
+
+  private static Map<LocalDate, Result> readDailyResults(
+      ClusterMetrics metrics, String name, Instant start, Instant end) throws ExplainedException {
+    List<Point> failures = metrics.readPoints(name, start, end, ClusterMetrics.DAY);
+    return resultsByDay(failures, /* highestGoodValue= */ 0);
   }
 
   private static Map<LocalDate, Result> resultsByDay(List<Point> points, long highestGoodValue) {

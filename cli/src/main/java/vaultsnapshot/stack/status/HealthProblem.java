@@ -1,10 +1,6 @@
 package vaultsnapshot.stack.status;
 
-/**
- * A reason why a cluster isn't healthy.
- *
- * @param message what is wrong, and what to do
- */
+/** A reason why a cluster isn't healthy. The message says what is wrong, and what to do. */
 public record HealthProblem(Severity severity, String message) {
   public enum Severity {
     /** Backups are off, overdue or failing. */

@@ -23,19 +23,11 @@ import vaultsnapshot.stack.check.StackCheck.StackFinding;
 record MuteRules(AwsAccount account) {
   private static final String CHECK_NAME = "mute rules";
 
-  /**
-   * Matches the error for an API operation that the endpoint doesn't support. AWS uses the error
-   * code UnknownOperationException, while LocalStack says so only in the message.
-   */
+  /** AWS uses the error code UnknownOperationException. LocalStack says so only in the message. */
   private static final Pattern UNKNOWN_OPERATION_PATTERN =
       Pattern.compile("(?i)unknown ?operation");
 
-  /**
-   * Returns a finding for each active mute rule that applies to one of the alarms.
-   *
-   * @param alarmNamesByTitle the alarms' CloudWatch names, by the short names shown to the user,
-   *     such as TooOldAlarm
-   */
+  /** Takes the alarms' CloudWatch names, by the titles that users see, such as TooOldAlarm. */
   List<StackFinding> check(Map<String, String> alarmNamesByTitle) {
     try {
       return account.call(
@@ -49,10 +41,7 @@ record MuteRules(AwsAccount account) {
     }
   }
 
-  /**
-   * Returns whether the endpoint doesn't support mute rules, as with LocalStack, and so can't have
-   * any.
-   */
+  /** An endpoint that doesn't support mute rules, such as LocalStack, can't have any. */
   private static boolean isUnsupportedOperation(ExplainedException failure) {
     return failure.getCause() instanceof AwsServiceException error
         && UNKNOWN_OPERATION_PATTERN.matcher(new AwsErrorResponse(error).describe()).find();

@@ -1,5 +1,6 @@
 package vaultsnapshot.stack.status;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import software.amazon.awssdk.services.eventbridge.EventBridgeClient;
 import software.amazon.awssdk.services.eventbridge.model.DescribeRuleResponse;
+import software.amazon.awssdk.services.eventbridge.model.ListTargetsByRuleRequest;
 import software.amazon.awssdk.services.eventbridge.model.ResourceNotFoundException;
 import software.amazon.awssdk.services.eventbridge.model.RuleState;
 import vaultsnapshot.core.errors.ExplainedException;
@@ -70,12 +72,8 @@ record ScheduleStatus(BackupStack stack) {
     if (schedule.expression().equals(stack.parameter("Schedule"))) {
       return Health.good(schedule.describe());
     }
-    boolean isTooInfrequent =
-        schedule
-            .longestInterval()
-            .filter(time -> time.compareTo(stack.maxSnapshotAge()) > 0)
-            .isPresent();
-    if (isTooInfrequent) {
+    Optional<Duration> interval = schedule.longestInterval();
+    if (interval.isPresent() && interval.get().compareTo(stack.maxSnapshotAge()) > 0) {
       return Health.bad(
           schedule.describe(),
           Severity.FAILED,
@@ -89,11 +87,8 @@ record ScheduleStatus(BackupStack stack) {
     String driftMessage =
         "The schedule is %s, which differs from the stack's Schedule, %s. Change the EventBridge rule %s back, or update the parameter."
             .formatted(schedule.expression(), stack.parameter("Schedule"), name);
-    return new Health(
-        schedule.describe(),
-        Optional.empty(),
-        List.of(),
-        List.of(new StackFinding(Result.NOTE, "schedule", driftMessage)));
+    StackFinding drift = new StackFinding(Result.NOTE, "schedule", driftMessage);
+    return new Health(schedule.describe(), /* time= */ Optional.empty(), List.of(), List.of(drift));
   }
 
   /**
@@ -123,10 +118,8 @@ record ScheduleStatus(BackupStack stack) {
           "%s is disabled. Run: aws events enable-rule %s --name %s"
               .formatted(title, stack.account().cliOptions(), Printable.shellWord(name)));
     }
-    if (call(
-            "events:ListTargetsByRule",
-            events -> events.listTargetsByRule(request -> request.rule(name)))
-        .targets()
+    ListTargetsByRuleRequest query = ListTargetsByRuleRequest.builder().rule(name).build();
+    if (call("events:ListTargetsByRule", client -> client.listTargetsByRule(query).targets())
         .isEmpty()) {
       return Health.bad(
           "no target",

@@ -18,16 +18,12 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
  *
  * @param missingStackStatuses a status for each cluster in samconfig.toml whose stack doesn't
  *     exist. These are reported so that a deleted stack doesn't go unnoticed
- * @param regions the AWS Regions that were searched
  */
 public record StackSearch(
     List<BackupStack> stacks, List<ClusterStatus> missingStackStatuses, List<String> regions) {
   /**
    * Finds the backup stacks in the Regions that samconfig.toml uses, or in the shell's Region if
-   * the file has no matching clusters.
-   *
-   * @param explicitRegion the Region that the user specified explicitly, if any. It is always
-   *     searched
+   * the file has no matching clusters. It always searches {@code explicitRegion} too.
    */
   public static StackSearch run(StackFinder finder, Optional<String> explicitRegion)
       throws ExplainedException {
