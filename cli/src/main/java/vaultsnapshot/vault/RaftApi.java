@@ -6,11 +6,13 @@ import java.io.InputStream;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import vaultsnapshot.core.text.Json;
 import vaultsnapshot.core.vault.VaultSession;
 import vaultsnapshot.core.vault.http.RequestSender;
 import vaultsnapshot.core.vault.http.UnclearChangeException;
 import vaultsnapshot.core.vault.http.VaultException;
+import vaultsnapshot.core.vault.http.VaultException.Outcome;
 import vaultsnapshot.core.vault.http.VaultOperation;
 import vaultsnapshot.core.vault.http.VaultRequest;
 import vaultsnapshot.core.vault.http.VaultResponse;
@@ -93,23 +95,36 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
     RestoreBody body = new RestoreBody(snapshot, sizeBytes);
     UploadResponseReader reader = new UploadResponseReader();
     try {
-      sender.upload(node, request, body, reader, () -> body.sentBytes() == 0).requireSuccess();
+      BooleanSupplier isBodyUnread = () -> body.sentBytes() == 0;
+      sender.upload(node, request, body, reader, isBodyUnread).requireSuccess();
     } catch (VaultException failure) {
       if (body.readFailure().isPresent()) {
         throw body.readFailure().get();
       }
+
+      // Once the archive's end is sent, the node may restore it whatever the error says, unless the
+      // response is a refusal. Only a caller with a marker can find out.
       if (hasMarker && body.sentBytes() > Math.max(0, sizeBytes - ARCHIVE_END_BYTES)) {
-        failure.setOutcome(
-            reader.wasRefused(failure)
-                ? VaultException.Outcome.REFUSED
-                : VaultException.Outcome.UNKNOWN);
+        failure.setOutcome(reader.wasRefused(failure) ? Outcome.REFUSED : Outcome.UNKNOWN);
       }
-      if (failure.outcome() != VaultException.Outcome.UNKNOWN) {
+      if (failure.outcome() != Outcome.UNKNOWN) {
         throw failure;
       }
-      throw body.sentBytes() == 0
-          ? failure.setOutcome(VaultException.Outcome.NOT_SENT)
-          : explainLostResponseOrThrow(failure, body.sentBytes(), sizeBytes);
+
+      // The response doesn't show the outcome, so infer it from how much was sent.
+      long sentBytes = body.sentBytes();
+      if (sentBytes == 0) {
+        throw failure.setOutcome(Outcome.NOT_SENT);
+      }
+      if (sentBytes > sizeBytes - ARCHIVE_END_BYTES) {
+        throw new UnclearChangeException(
+            failure,
+            "The snapshot may have been restored despite the error. Repeat the restore only if the cluster doesn't have the snapshot's data. In that case, first check the request body limit and the timeout of any gateway in front of Vault. A listener also drops its response if the upload takes longer than its http_write_timeout");
+      }
+      throw new VaultException.CutOff(
+          "%s. The upload was cut off after %s of %s bytes, so nothing was restored. If it failed within seconds, check the request body limit of any gateway in front of Vault, and Vault's rate limit quotas. Otherwise, increase http_read_timeout in the listener's configuration, and http_write_timeout if it is set, for example to 30m"
+              .formatted(failure.getMessage(), sentBytes, sizeBytes),
+          failure);
     }
   }
 
@@ -134,19 +149,6 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
       return false;
     }
     return Json.text(response.requireData(), MARKER_FIELD).equals(Optional.of(value));
-  }
-
-  private static VaultException explainLostResponseOrThrow(
-      VaultException failure, long sentBytes, long sizeBytes) throws UnclearChangeException {
-    if (sentBytes > sizeBytes - ARCHIVE_END_BYTES) {
-      throw new UnclearChangeException(
-          failure,
-          "The snapshot may have been restored despite the error. Repeat the restore only if the cluster doesn't have the snapshot's data. In that case, first check the request body limit and the timeout of any gateway in front of Vault. A listener also drops its response if the upload takes longer than its http_write_timeout");
-    }
-    return new VaultException.CutOff(
-        "%s. The upload was cut off after %s of %s bytes, so nothing was restored. If it failed within seconds, check the request body limit of any gateway in front of Vault, and Vault's rate limit quotas. Otherwise, increase http_read_timeout in the listener's configuration, and http_write_timeout if it is set, for example to 30m"
-            .formatted(failure.getMessage(), sentBytes, sizeBytes),
-        failure);
   }
 
   private VaultRequest request(VaultOperation operation) {

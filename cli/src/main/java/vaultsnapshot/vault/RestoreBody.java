@@ -28,7 +28,7 @@ final class RestoreBody extends AbstractHttpEntity {
     return sentBytes.get();
   }
 
-  /** Returns the error that occurred while reading the snapshot, if any. */
+  /** Returns the error from reading the snapshot, which tells it apart from a network failure. */
   Optional<IOException> readFailure() {
     return readFailure;
   }

@@ -32,6 +32,7 @@ import vaultsnapshot.core.text.TextDecoder;
  * VAULT_CACERT}. Use the results only if {@code environment.problems()} is empty.
  */
 public final class VaultVariables {
+  /** Lets {@link ClusterSecret#parse}, which requires credentials, check the other settings. */
   private static final String PLACEHOLDER_TOKEN = "none";
 
   /** For each PEM value of a secret, its variables in the order of precedence of Vault's client. */
@@ -52,7 +53,7 @@ public final class VaultVariables {
           "VAULT_PROXY_ADDR",
           "VAULT_HTTP_PROXY");
 
-  /** The other variables that affect how {@code vault} and {@code bao} connect. */
+  /** These affect how {@code vault} and {@code bao} connect, but this CLI ignores them. */
   private static final List<String> IGNORED_VARIABLES =
       List.of(
           "VAULT_SKIP_VERIFY",
@@ -76,6 +77,7 @@ public final class VaultVariables {
     Map<String, String> mergedVariables = new HashMap<>(variables);
     Map<String, String> baoNamesByVaultName = new HashMap<>();
     variables.forEach((bao, value) -> {
+      // Any other variable maps to itself, and so can't meet the condition.
       String vault = bao.replaceFirst("^BAO_", "VAULT_");
       if (variables.getOrDefault(vault, "").isBlank() && !value.isBlank()) {
         mergedVariables.put(vault, value);
@@ -217,10 +219,11 @@ public final class VaultVariables {
     }
     return variable.equals("VAULT_CAPATH")
         ? readPemDirectory(environment, value)
-        : readPem(environment, variable, value);
+        : readPemFile(environment, variable, value);
   }
 
-  private static Optional<String> readPem(Environment environment, String variable, String file) {
+  private static Optional<String> readPemFile(
+      Environment environment, String variable, String file) {
     try {
       return Optional.of(TextDecoder.decode(Files.readAllBytes(Path.of(file))));
     } catch (IOException | InvalidPathException unreadable) {
@@ -239,7 +242,7 @@ public final class VaultVariables {
       return Optional.of(
           files
               .filter(Files::isRegularFile)
-              .flatMap(file -> readPem(environment, "VAULT_CAPATH", file.toString()).stream())
+              .flatMap(file -> readPemFile(environment, "VAULT_CAPATH", file.toString()).stream())
               .collect(Collectors.joining("\n")));
     } catch (IOException | UncheckedIOException | InvalidPathException unreadable) {
       environment.reportInvalid(

@@ -37,8 +37,9 @@ public final class WriteTracker {
   }
 
   /**
-   * Returns whether there are unknown writes, and a gateway has rejected each with a 4xx status. It
-   * may have blocked only Vault's response, so a read must confirm that nothing changed.
+   * Returns whether each write with an unknown outcome, at least one, got a gateway's 4xx. The
+   * gateway may have blocked Vault's response instead of the request, so a read must confirm that
+   * nothing changed.
    */
   public boolean wasRefusedByGateway() {
     return hasUnknownOutcome && !mayHaveWriteInFlight;

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The archive is a gzipped tar of {@code meta.json}, {@code state.bin}, {@code SHA256SUMS} and
  * {@code SHA256SUMS.sealed}, in this order. Unknown members are skipped, because a later Vault may
  * add some.
+ *
+ * <p>Read in the same order: the entries, {@link #readSums}, then {@link #readSealedSums}. To
+ * verify the archive, continue with {@link #finishTar} and {@link #finishGzip}.
  */
 public final class ArchiveReader implements ArchiveContent {
   static final String META_FILE = "meta.json";
@@ -29,38 +32,32 @@ public final class ArchiveReader implements ArchiveContent {
   private final SnapshotMeta meta;
   private final Instant time;
   private final MemberContent stateContent;
-  private final SealLayout sealLayout = new SealLayout();
   private Closeable ownedStream = () -> {};
   private long entryCount;
-  private LongLivedSize longLivedSize = new LongLivedSize(0, 0);
   private byte @Nullable [] sums;
   private byte @Nullable [] sealedSums;
 
-  /**
-   * Opens an archive and reads its {@code meta.json}, without verifying checksums. Never closes the
-   * stream.
-   */
+  record Scan(long entryCount, LongLivedSize longLivedSize, SealLayout sealLayout) {}
+
+  /** Opens an archive without verifying checksums. Never closes the stream. */
   public ArchiveReader(InputStream archive) throws IOException {
-    this(new CompressedBytes(archive, (_, _) -> {}));
+    this(new CompressedBytes(archive, /* onBytes= */ (_, _) -> {}));
     stateContent.disableHashing();
   }
 
-  /** Opens an archive without verifying checksums. Closing the reader closes the stream. */
+  /** Like the public constructor, but closing the reader closes the stream. */
   public static ArchiveReader openUnverified(InputStream archive) throws IOException {
     ArchiveReader reader = new ArchiveReader(archive);
     reader.ownedStream = archive;
     return reader;
   }
 
-  /** Opens an archive for {@link ArchiveVerifier#unpack}. Never closes the stream. */
+  /** Opens an archive with hashing, for {@link ArchiveVerifier#unpack}. Never closes the stream. */
   public static ArchiveReader openForUnpacking(InputStream archive) throws IOException {
-    return new ArchiveReader(new CompressedBytes(archive, (_, _) -> {}));
+    return new ArchiveReader(new CompressedBytes(archive, /* onBytes= */ (_, _) -> {}));
   }
 
-  /**
-   * Opens an archive and reads its {@code meta.json}. The members are hashed while they are read,
-   * so that {@link ArchiveVerifier#verifyEnd} can check them.
-   */
+  /** Reads {@code meta.json}. Hashes all members, for {@link ArchiveVerifier#verifyEnd}. */
   ArchiveReader(CompressedBytes compressedBytes) throws IOException {
     gzipContent = GzipContent.open(compressedBytes);
     tarReader = new TarReader(gzipContent);
@@ -101,14 +98,12 @@ public final class ArchiveReader implements ArchiveContent {
   }
 
   /**
-   * Passes the remaining entries to {@code onEntry}, and returns the total number of entries in
-   * {@code state.bin}.
-   *
-   * @param maxHeadBytes the maximum number of bytes that {@code onEntry} receives from the start of
-   *     each entry
+   * Passes the first {@code maxHeadBytes} of each entry to {@code onEntry}, and returns what it has
+   * learned about {@code state.bin}. Use it instead of {@link #readEntry}, not after it.
    */
-  long scanEntries(int maxHeadBytes, EntryHead.Receiver onEntry) throws IOException {
+  Scan scanEntries(int maxHeadBytes, EntryHead.Receiver onEntry) throws IOException {
     EntryHead entry = new EntryHead(maxHeadBytes);
+    SealLayout sealLayout = new SealLayout();
     long longLivedEntries = 0;
     long longLivedBytes = 0;
     while (stateContent.remaining() > 0) {
@@ -123,18 +118,7 @@ public final class ArchiveReader implements ArchiveContent {
       onEntry.accept(entry, offset, length);
       stateContent.skip(length - headBytes);
     }
-    longLivedSize = new LongLivedSize(longLivedEntries, longLivedBytes);
-    return entryCount;
-  }
-
-  /** Returns the size of the snapshot's long-lived data. Call {@link #scanEntries} first. */
-  LongLivedSize longLivedSize() {
-    return longLivedSize;
-  }
-
-  /** Returns which seal records the snapshot contains. Call {@link #scanEntries} first. */
-  SealLayout sealLayout() {
-    return sealLayout;
+    return new Scan(entryCount, new LongLivedSize(longLivedEntries, longLivedBytes), sealLayout);
   }
 
   @Override

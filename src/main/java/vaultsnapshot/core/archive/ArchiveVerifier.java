@@ -72,15 +72,15 @@ public final class ArchiveVerifier {
               });
       try (ArchiveReader reader = new ArchiveReader(compressedBytes)) {
         reader.hashStateWith(stateHash);
-        long entryCount = reader.scanEntries(entryHeadBytes, onEntry);
-        List<String> unknownContent = verifyEnd(reader, onSealedSums);
+        ArchiveReader.Scan scan = reader.scanEntries(entryHeadBytes, onEntry);
+        List<String> unknownContent = verifyEnd(reader, scan.sealLayout(), onSealedSums);
         return new VerifiedSnapshot(
             compressedBytes.bytesRead(),
             archiveHash.finish(),
             crc32c.base64(),
             reader.meta(),
-            entryCount,
-            reader.longLivedSize(),
+            scan.entryCount(),
+            scan.longLivedSize(),
             unknownContent);
       }
     }
@@ -101,13 +101,14 @@ public final class ArchiveVerifier {
       throws IOException {
     try (StreamHash hash = new StreamHash(Cores.SEVERAL, stateOutput)) {
       reader.hashStateWith(hash);
-      reader.scanEntries(entryHeadBytes, onEntry);
-      return verifyEnd(reader, _ -> {});
+      ArchiveReader.Scan scan = reader.scanEntries(entryHeadBytes, onEntry);
+      return verifyEnd(reader, scan.sealLayout(), /* onSealedSums= */ _ -> {});
     }
   }
 
   /** Reads and verifies what follows {@code state.bin}, and describes any unknown content. */
-  static List<String> verifyEnd(ArchiveReader reader, Consumer<byte[]> onSealedSums)
+  static List<String> verifyEnd(
+      ArchiveReader reader, SealLayout sealLayout, Consumer<byte[]> onSealedSums)
       throws IOException {
     byte[] sums = reader.readSums();
     // Only check that SHA256SUMS.sealed isn't empty, because decrypting it needs the seal.
@@ -118,8 +119,8 @@ public final class ArchiveVerifier {
           "SHA256SUMS.sealed is empty, because the server couldn't encrypt the checksums. Its log says why");
     }
     TarReader tarReader = reader.finishTar();
-    List<String> unknownContent =
-        new ArrayList<>(reader.sealLayout().describeIfUnsupported().stream().toList());
+    List<String> unknownContent = new ArrayList<>();
+    sealLayout.describeIfUnsupported().ifPresent(unknownContent::add);
     unknownContent.addAll(tarReader.describeUnknownMembers());
     unknownContent.addAll(Sha256Sums.verify(sums, tarReader.sha256ByMember()));
     reader.finishGzip();

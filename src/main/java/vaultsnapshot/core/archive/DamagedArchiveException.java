@@ -14,25 +14,30 @@ public final class DamagedArchiveException extends ExplainedException {
   private static final String SEAL_HINT =
       "Vault cuts snapshots short when its auto-unseal service is unavailable. If you use auto-unseal, check that Vault can use its KMS key, or its transit server and token";
 
+  /** What is wrong. For a retryable failure, this is the message without prefix and advice. */
   private final String problem;
-  private final boolean isTruncated;
+
+  private final Kind kind;
+
+  /** 0 unless {@link #forTrailingBytes} created this exception. */
   private long intactArchiveBytes;
+
+  /** A new download might not have the damage, unless it is permanent. */
+  private enum Kind {
+    CORRUPT,
+    TRUNCATED,
+    PERMANENT
+  }
 
   /** Creates a retryable exception, for damage that a new download might not have. */
   public DamagedArchiveException(String problem) {
-    this(problem, "", false);
+    this(MESSAGE_PREFIX + problem, problem, Kind.CORRUPT);
   }
 
-  private DamagedArchiveException(String problem, String advice, boolean isTruncated) {
-    super(MESSAGE_PREFIX + problem + advice, true, null);
+  private DamagedArchiveException(String message, String problem, Kind kind) {
+    super(message, /* canRetry= */ kind != Kind.PERMANENT, /* cause= */ null);
     this.problem = problem;
-    this.isTruncated = isTruncated;
-  }
-
-  private DamagedArchiveException(String message, boolean canRetry) {
-    super(message, canRetry, null);
-    this.problem = message;
-    this.isTruncated = false;
+    this.kind = kind;
   }
 
   /**
@@ -40,26 +45,27 @@ public final class DamagedArchiveException extends ExplainedException {
    * file in another format or another cluster's snapshot. The message gets no "damaged" prefix.
    */
   public static DamagedArchiveException unsuitableFile(String message) {
-    return new DamagedArchiveException(message, false);
+    return new DamagedArchiveException(message, message, Kind.PERMANENT);
   }
 
   /**
-   * Returns the exception for an archive that downloading again can't fix, such as one that was
-   * tampered with. Its message advises using another snapshot.
-   *
-   * @param problem the description of what is wrong, without a final period
+   * Returns the exception for an archive that can't be trusted, such as one that was tampered with.
+   * It advises using another snapshot, but counts as retryable. {@code problem} has no final
+   * period.
    */
   public static DamagedArchiveException unusable(String problem) {
-    return new DamagedArchiveException(problem, ". Use another snapshot.", false);
+    String message = MESSAGE_PREFIX + problem + ". Use another snapshot.";
+    return new DamagedArchiveException(message, problem, Kind.CORRUPT);
   }
 
   /** For a complete archive with damaged records. The text has the damage, and then advice. */
   public static DamagedArchiveException forDamagedRecords(String text) {
-    return new DamagedArchiveException(MESSAGE_PREFIX + text, false);
+    String message = MESSAGE_PREFIX + text;
+    return new DamagedArchiveException(message, message, Kind.PERMANENT);
   }
 
   static DamagedArchiveException truncated(String problem) {
-    return new DamagedArchiveException(problem, "", true);
+    return new DamagedArchiveException(MESSAGE_PREFIX + problem, problem, Kind.TRUNCATED);
   }
 
   /** Returns the exception for an intact archive of this size that extra bytes follow. */
@@ -79,11 +85,13 @@ public final class DamagedArchiveException extends ExplainedException {
 
   /** Adds a hint about auto-unseal if the archive, a download from Vault, is truncated. */
   public DamagedArchiveException withDownloadHint() {
-    return isTruncated ? new DamagedArchiveException(problem + ". " + SEAL_HINT) : this;
+    // The hint becomes part of the problem, so that a reworded message keeps it.
+    return kind == Kind.TRUNCATED ? new DamagedArchiveException(problem + ". " + SEAL_HINT) : this;
   }
 
   public DamagedArchiveException withAdviceIfTruncated(String advice) {
-    return isTruncated ? new DamagedArchiveException(problem, ". " + advice, true) : this;
+    String message = MESSAGE_PREFIX + problem + ". " + advice;
+    return kind == Kind.TRUNCATED ? new DamagedArchiveException(message, problem, kind) : this;
   }
 
   /** Makes clear that a fresh snapshot is damaged, and that stored backups aren't affected. */

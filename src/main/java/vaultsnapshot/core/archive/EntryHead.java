@@ -55,7 +55,7 @@ public final class EntryHead {
     return Arrays.copyOfRange(bytes, position, end);
   }
 
-  /** Returns whether the entry, of this total size, is a key and at most a value, as usual. */
+  /** Returns whether the entry, of this total size, has only the fields that servers write. */
   public boolean hasOnlyKeyAndValue(long sizeBytes) {
     if (bytes[0] != KEY_TAG || enterFieldUnclamped(0) != keyEnd) {
       return false;

@@ -14,9 +14,9 @@ public record LongLivedSize(long entries, long bytes) {
    * and a regex match for each entry would cost more than the checksums.
    */
   static boolean isShortLived(byte[] key, int start, int end) {
-    int afterNamespace =
-        Math.max(
-            start, positionAfterSegment(key, positionAfter(key, start, end, "namespaces/"), end));
+    // Skip "namespaces/ID/", if the key starts with it.
+    int namespaceId = positionAfter(key, start, end, "namespaces/");
+    int afterNamespace = Math.max(start, positionAfterSegment(key, namespaceId, end));
     int afterSys = positionAfter(key, afterNamespace, end, "sys/");
     int afterAuthMount =
         positionAfterSegment(key, positionAfter(key, afterNamespace, end, "auth/"), end);

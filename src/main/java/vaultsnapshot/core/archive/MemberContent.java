@@ -5,9 +5,11 @@ import java.io.IOException;
 /** Reads the content of one tar member and computes its SHA-256. */
 final class MemberContent {
   private final GzipContent content;
-
   private final long sizeBytes;
+
+  /** The buffer of {@code content}. The unread bytes are from position to limit. */
   private final byte[] window;
+
   private int position;
   private int limit;
   private long bytesAfterWindow;

@@ -191,7 +191,7 @@ final class TarReader {
   }
 
   private void skipPadding(MemberContent member, String name) throws IOException {
-    byte[] padding = new byte[(int) (-member.sizeBytes() & BLOCK_BYTES - 1)];
+    byte[] padding = new byte[(int) (-member.sizeBytes() & (BLOCK_BYTES - 1))];
     content.readFully(padding);
     if (!TarHeader.isAllZeros(padding)) {
       throw new DamagedArchiveException("the padding after " + printableName(name) + " isn't zero");

@@ -48,7 +48,7 @@ public final class NativeCrypto {
    * ECDH rejects, and Lambda updates its Java without a deployment.
    */
   private static final class WithoutKeyAgreement extends Provider {
-    /** The first three process bulk data. Without the others, a cold start takes more CPU time. */
+    /** Digests, ciphers and MACs process bulk data. The others save CPU time in a cold start. */
     private static final Set<String> DELEGATED_SERVICE_TYPES =
         Set.of(
             "MessageDigest",

@@ -15,6 +15,7 @@ import vaultsnapshot.core.event.BackupRequest;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.secret.ClusterSecret;
+import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.telemetry.Log;
 import vaultsnapshot.core.vault.VaultClient;
 
@@ -51,13 +52,12 @@ public final class Backup {
     RunContext run = new RunContext(dependencies, request, deadline, cleanUpDeadline);
     RunState state = new RunState(run);
     try {
-      RepeatedEvent repeatedEvent = new RepeatedEvent(run, state);
-      Optional<Receipt> earlierReceipt = repeatedEvent.findEarlierReceipt();
-      if (earlierReceipt.isEmpty()) {
-        return backUp(run, state, repeatedEvent);
+      RepeatedEvent.Lookup lookup = new RepeatedEvent(run, state).resumeEarlierAttempt();
+      if (lookup.receipt().isEmpty()) {
+        return backUp(run, state, lookup.otherSnapshot());
       }
       tagOldSnapshots(run, state.stageTimer());
-      return earlierReceipt.get();
+      return lookup.receipt().get();
     } catch (IOException | RuntimeException failure) {
       throw state.toException(failure);
     } catch (InterruptedException interruption) {
@@ -65,7 +65,7 @@ public final class Backup {
     }
   }
 
-  private Receipt backUp(RunContext run, RunState state, RepeatedEvent repeatedEvent)
+  private Receipt backUp(RunContext run, RunState state, Optional<BucketObject> existing)
       throws IOException, InterruptedException {
     StageTimer stageTimer = state.stageTimer();
     Optional<BucketObject> previousSnapshot =
@@ -73,8 +73,8 @@ public final class Backup {
     ClusterSecret secret = readCredentials(run, stageTimer);
     try (VaultClient vault = dependencies.connect(secret, run.deadline())) {
       Transfer transfer = new Transfer(run, state, vault, secret.login(), previousSnapshot);
-      Receipt receipt =
-          repeatedEvent.storeOnce(vault, () -> writeReceipt(run, state, transfer.run()));
+      Task<Receipt> store = () -> writeReceipt(run, state, transfer.run());
+      Receipt receipt = new RepeatedEvent(run, state).storeOnce(existing, vault, store);
       tagOldSnapshots(run, stageTimer);
       return receipt;
     }

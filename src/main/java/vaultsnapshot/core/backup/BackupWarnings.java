@@ -9,7 +9,7 @@ import vaultsnapshot.core.catalog.Receipt;
 import vaultsnapshot.core.s3.BucketException;
 import vaultsnapshot.core.telemetry.Log;
 
-/** Words and logs the problems that don't stop a backup. */
+/** Logs the problems that don't stop a backup. A terminal shows only their explanations. */
 record BackupWarnings(Log log) {
   private static final String TAGGING_INCOMPLETE_MESSAGE =
       "Not all old snapshots could be tagged. They are kept until a later backup tags them.";
@@ -39,7 +39,7 @@ record BackupWarnings(Log log) {
 
   /**
    * Reports S3's own error without the usual advice to allow the request. A role that may set any
-   * tag can expire every snapshot, so the policy for outages withholds that on purpose.
+   * tag can expire every snapshot, so the break-glass policy in docs/reference/iam.md omits that.
    */
   void warnTaggingDeniedToUser(BucketException failure) {
     log.warn(

@@ -17,45 +17,36 @@ import vaultsnapshot.core.vault.discovery.ActiveNode;
  * Makes backups idempotent. EventBridge and Lambda can deliver an event more than once, so its
  * snapshot may already be stored. The backup then returns that snapshot's receipt.
  */
-final class RepeatedEvent {
-  private final RunContext run;
-  private final RunState state;
+record RepeatedEvent(RunContext run, RunState state) {
+  /** Holds an earlier attempt's receipt, or another run's snapshot with this name, or neither. */
+  record Lookup(Optional<Receipt> receipt, Optional<BucketObject> otherSnapshot) {}
 
-  /** The object that {@link #findEarlierReceipt} found under this run's S3 key. */
-  private Optional<BucketObject> existingObject = Optional.empty();
-
-  RepeatedEvent(RunContext run, RunState state) {
-    this.run = run;
-    this.state = state;
-  }
-
-  /** Returns the receipt of an earlier attempt at this backup, without contacting Vault. */
-  Optional<Receipt> findEarlierReceipt() throws IOException, InterruptedException {
-    SnapshotName nameAtEventTime = run.nameAtOldEventTime().orElse(run.snapshotName());
-    if (state
-        .stageTimer()
-        .callStage(BackupStage.LOOKUP, () -> isOldAndLacksReceipt(nameAtEventTime))) {
-      return Optional.of(findOrRebuildReceipt(nameAtEventTime));
+  /** Looks for an earlier attempt's snapshot, and rebuilds a lost receipt, without Vault. */
+  Lookup resumeEarlierAttempt() throws IOException, InterruptedException {
+    StageTimer timer = state.stageTimer();
+    // An event that is over a day old gets a new name, but its first delivery used the original.
+    SnapshotName originalName = run.nameAtOldEventTime().orElse(run.snapshotName());
+    boolean lacksReceipt =
+        timer.callStage(BackupStage.LOOKUP, () -> isOldAndLacksReceipt(originalName));
+    if (lacksReceipt) {
+      return new Lookup(Optional.of(findOrRebuildReceipt(originalName)), Optional.empty());
     }
-    existingObject =
-        state
-            .stageTimer()
-            .callStage(BackupStage.LOOKUP, () -> run.catalog().find(run.snapshotName()));
+
+    Optional<BucketObject> existing =
+        timer.callStage(BackupStage.LOOKUP, () -> run.catalog().find(run.snapshotName()));
     // Lambda retries a failed event with the same request ID. A snapshot with this ID therefore
     // comes from an earlier attempt at this backup, and its cluster needs no check.
-    return existingObject.flatMap(BucketObject::runId).equals(Optional.of(run.requestId()))
-        ? Optional.of(findOrRebuildReceipt(run.snapshotName()))
-        : Optional.empty();
+    if (existing.flatMap(BucketObject::runId).equals(Optional.of(run.requestId()))) {
+      return new Lookup(Optional.of(findOrRebuildReceipt(run.snapshotName())), Optional.empty());
+    }
+    return new Lookup(/* receipt= */ Optional.empty(), existing);
   }
 
-  /**
-   * Returns the receipt from {@code storeSnapshot}, unless another run has stored the snapshot
-   * before or meanwhile. Call {@link #findEarlierReceipt} first.
-   */
-  Receipt storeOnce(VaultClient vault, Task<Receipt> storeSnapshot)
+  /** Stores the snapshot, unless another run has stored it before or does so meanwhile. */
+  Receipt storeOnce(Optional<BucketObject> existing, VaultClient vault, Task<Receipt> storeSnapshot)
       throws IOException, InterruptedException {
-    if (existingObject.isPresent()) {
-      return reuseSnapshotOfSameCluster(existingObject.get(), vault);
+    if (existing.isPresent()) {
+      return reuseSnapshotOfSameCluster(existing.get(), vault);
     }
     try {
       return storeSnapshot.run();
@@ -69,18 +60,13 @@ final class RepeatedEvent {
    * to resend such an event. The run then writes only the receipt and doesn't contact Vault, so
    * this works even if the cluster has been rebuilt since.
    */
-  private boolean isOldAndLacksReceipt(SnapshotName nameAtEventTime)
-      throws IOException, InterruptedException {
-    return Duration.between(nameAtEventTime.scheduledAt(), run.now()).compareTo(Backup.MAX_RUN_TIME)
-            > 0
-        && run.catalog().find(nameAtEventTime).isPresent()
-        && run.catalog().bucket().readText(nameAtEventTime.receiptKey()).isEmpty();
+  private boolean isOldAndLacksReceipt(SnapshotName name) throws IOException, InterruptedException {
+    return Duration.between(name.scheduledAt(), run.now()).compareTo(Backup.MAX_RUN_TIME) > 0
+        && run.catalog().find(name).isPresent()
+        && run.catalog().bucket().readText(name.receiptKey()).isEmpty();
   }
 
-  /**
-   * Returns the receipt of a snapshot that another run has stored under this run's S3 key. Fails if
-   * that snapshot comes from another cluster.
-   */
+  /** Returns the receipt of another run's snapshot. Fails if it comes from another cluster. */
   private Receipt reuseSnapshotOfSameCluster(BucketObject snapshotObject, VaultClient vault)
       throws IOException, InterruptedException {
     ActiveNode node =

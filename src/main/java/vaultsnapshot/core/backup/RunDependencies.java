@@ -60,8 +60,8 @@ public record RunDependencies(
   }
 
   /**
-   * Logs in to Vault. If the credentials are a Vault token from the Secrets Manager secret, marks
-   * the token as stored, so that error messages tell the user to replace it there.
+   * Logs in to Vault. If the credentials are a token from Secrets Manager, records that origin, so
+   * that error messages tell the user to replace the token there.
    */
   public VaultSession logIn(VaultClient vault, ActiveNode node, Login login)
       throws VaultException, InterruptedException {

@@ -6,7 +6,7 @@ import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.vault.Retries;
 import vaultsnapshot.core.vault.login.SessionEndResult;
 
-/** How far one backup has come. Its receipt reports that, or else its error message. */
+/** How far one backup has come, for its receipt or, if it fails, for its error message. */
 final class RunState {
   private final StageTimer stageTimer;
   private final Retries transferRetries;

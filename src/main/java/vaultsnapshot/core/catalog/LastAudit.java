@@ -65,7 +65,10 @@ public record LastAudit(
     return isDamage(defect) || defect.startsWith(StoredSnapshotCheck.MOVED_MESSAGE_PREFIX);
   }
 
-  /** Releases up to 0.13 also recorded a snapshot as damaged if it was merely archived. */
+  /**
+   * Releases up to 0.13 also recorded a snapshot as damaged if it was merely archived. Such a
+   * message says that it can't be read, and reports no mismatch with the receipt.
+   */
   private static boolean isDamage(String defect) {
     boolean isOnlyArchived =
         defect.contains(": The snapshot can't be read. ") && !defect.contains("the receipt says");

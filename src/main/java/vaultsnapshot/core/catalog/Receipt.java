@@ -222,6 +222,7 @@ public record Receipt(
     JsonObject json =
         Json.parseObject(text)
             .orElseThrow(() -> invalidReceiptError(receiptKey, "isn't a JSON object"));
+    // The JSON is flat, so give each nested record the whole object to pick its fields from.
     JsonObject nestedJson = json.deepCopy();
     for (String part : List.of("run", "cluster", "object", "content")) {
       nestedJson.add(part, json);

@@ -24,7 +24,7 @@ public record ReplicationStatus(String replica, Instant expectedSince, State sta
     WAITING,
     /** No replication rule applies to the snapshot, so S3 reports no status. */
     STOPPED,
-    /** A snapshot is still PENDING after the allowed delay, as if the replica is unavailable. */
+    /** A snapshot is still PENDING after the allowed delay. The replica may be unavailable. */
     STUCK,
     /** S3 has given up replicating a snapshot. */
     FAILED
@@ -56,6 +56,8 @@ public record ReplicationStatus(String replica, Instant expectedSince, State sta
         return state;
       }
     }
+
+    // No snapshot is late, so only a final status of the newest one counts.
     if (listing.snapshots().isEmpty()) {
       return State.WAITING;
     }

@@ -61,9 +61,9 @@ public final class Retention {
     }
 
     /**
-     * Returns the value of the retention tag that makes S3 delete the snapshot. The tag's lifecycle
-     * rule applies as soon as the tag is set, because by then the snapshot is at least as old as
-     * the rule's expiration days.
+     * Returns the tag value that makes S3 delete the snapshot: hourly for every scheduled one. The
+     * tag's lifecycle rule applies as soon as the tag is set, because by then the snapshot is at
+     * least as old as the rule's expiration days.
      */
     public String expiryTag() {
       return (name().isManual() ? RetentionTier.MANUAL : RetentionTier.HOURLY).tagValue();

@@ -13,7 +13,7 @@ import vaultsnapshot.core.config.RetentionDays;
  * A change of RetentionDays that shortens at least one period, and that no backup has applied yet.
  *
  * @param appliesAt when backups begin to use the shorter periods; empty until the first backup with
- *     the new setting, which starts the delay
+ *     the new setting, which starts the delay of {@link RetentionHistory}
  */
 public record RetentionDecrease(
     RetentionDays oldDays, RetentionDays newDays, Optional<Instant> appliesAt) {

@@ -49,6 +49,7 @@ public final class RetentionHistory {
     this.catalog = catalog;
     this.listing = listing;
     this.currentSetting = catalog.bucket().settings().retentionDays();
+    // The listing is newest first, so reverse after sorting, which also reverses equal times.
     this.oldestFirst =
         listing.snapshots().stream()
             .sorted(Comparator.comparing(ListedSnapshot::storedAt).reversed())
@@ -88,8 +89,9 @@ public final class RetentionHistory {
   }
 
   /**
-   * Returns, for each tier, the shortest of {@code days} and the settings that snapshots have
-   * recorded between these times. The last day is skipped, because no decrease applies that soon.
+   * Returns the shortest periods that a backup may have applied between these times: for each tier,
+   * the minimum of the setting {@code days} and the recorded ones. The last day is skipped, because
+   * no decrease applies that soon.
    */
   public RetentionDays readShortestRetention(Instant start, Instant end, RetentionDays days)
       throws IOException, InterruptedException {
@@ -170,7 +172,11 @@ public final class RetentionHistory {
       ListedSnapshot snapshot, RetentionDays oldDays, RetentionDays newDays)
       throws IOException, InterruptedException {
     Optional<RetentionDays> setting = readSettingAsOf(snapshot);
-    return setting.isPresent() && !setting.get().maxPerTier(newDays).isAtLeast(oldDays);
+    if (setting.isEmpty()) {
+      return false;
+    }
+    RetentionDays longerOfThenAndNow = setting.get().maxPerTier(newDays);
+    return !longerOfThenAndNow.isAtLeast(oldDays);
   }
 
   /** {@code firstAfterDecrease} is the oldest remaining snapshot that has the new setting. */
@@ -181,7 +187,8 @@ public final class RetentionHistory {
       return true;
     }
     // After the delay, the snapshots around the change expire, so a recent one can seem to be the
-    // first with the new setting. A gap before it shows that the real first one has expired.
+    // first with the new setting. Assume that the real first one has expired if this one's
+    // predecessor is gone, and was old enough to expire under the new hourly period.
     ListedSnapshot lastBeforeDecrease =
         oldestFirst.get(oldestFirst.indexOf(firstAfterDecrease) - 1);
     return isAtLeastDaysOld(lastBeforeDecrease, DELAY_DAYS, time)

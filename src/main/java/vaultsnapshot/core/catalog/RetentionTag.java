@@ -12,14 +12,14 @@ import vaultsnapshot.core.config.RetentionDays;
  * values that users or earlier versions set.
  */
 public final class RetentionTag {
-  /** The value that keeps an object indefinitely. The function may not replace it. */
+  /** The value that keeps an object indefinitely. The backup function may not replace it. */
   public static final String KEEP_FOREVER_VALUE = "kept";
 
   private static final String UNTIL_PREFIX = "until-";
 
   private RetentionTag() {}
 
-  /** Returns a value that keeps a snapshot until the last midnight up to {@code end}. */
+  /** Returns an "until-" value, which names the last whole UTC day before {@code end}. */
   public static String valueToKeepUntil(Instant end) {
     return end.equals(Instant.MAX)
         ? KEEP_FOREVER_VALUE

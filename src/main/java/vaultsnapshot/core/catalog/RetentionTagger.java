@@ -9,7 +9,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.stream.Stream;
 import vaultsnapshot.core.catalog.Retention.RetentionPeriod;
 import vaultsnapshot.core.config.RetentionDays;
 import vaultsnapshot.core.s3.BucketException;
@@ -30,8 +29,8 @@ public final class RetentionTagger {
   private static final int MAX_SNAPSHOTS_EXAMINED = 1_000;
 
   /**
-   * How many snapshots in a row may need no tag before the tagger skips the rest of a list, for
-   * each hour since the last scheduled backup. Rare backups thus get as far as frequent ones.
+   * Each hour since the previous backup lets the tagger pass this many more unchanged snapshots in
+   * a row before it skips the rest of a list. Rare backups thus get as far as hourly ones.
    */
   private static final int MAX_UNCHANGED_PER_HOUR = 5;
 
@@ -59,19 +58,19 @@ public final class RetentionTagger {
             .readEffectiveRetentionAt(now)
             .orElse(RetentionDays.FOREVER);
     SnapshotExpiry expiry = new SnapshotExpiry(catalog, listing, days);
-    List<RetentionPeriod> overduePeriods =
+
+    // Both lists start with the most recently expired snapshot. The overdue ones, which S3 should
+    // have deleted by now, are therefore the tail of the expired ones.
+    List<RetentionPeriod> expired = expiry.periodsExpiredBy(now);
+    List<RetentionPeriod> overdue =
         expiry.periodsExpiredBy(now.minus(SnapshotExpiry.MAX_DELETION_LAG));
-    List<RetentionPeriod> expiredPeriods = expiry.periodsExpiredBy(now);
+    List<RetentionPeriod> recent = expired.subList(0, expired.size() - overdue.size());
+
+    // Tagging can stop once it finds existing tags: earlier backups have tagged all snapshots that
+    // expired before those, unless S3 refused.
     long maxUnchanged = MAX_UNCHANGED_PER_HOUR * hoursSincePreviousBackup(listing);
-    // Start with the most recently expired snapshot, so that tagging can stop once it finds
-    // existing tags. Earlier backups have tagged all snapshots that expired before those, unless S3
-    // refused.
-    tagExpiredAmong(
-        expiredPeriods.subList(0, expiredPeriods.size() - overduePeriods.size()),
-        expiry,
-        now,
-        maxUnchanged);
-    tagExpiredAmong(newestThenShuffled(overduePeriods, now), expiry, now, maxUnchanged);
+    tagExpiredAmong(recent, expiry, now, maxUnchanged);
+    tagExpiredAmong(newestThenShuffled(overdue, now), expiry, now, maxUnchanged);
     tagAuditRecords(listing.auditRecordKeys());
     if (!failures.isEmpty()) {
       throw failures.getFirst();
@@ -81,7 +80,8 @@ public final class RetentionTagger {
 
   private static long hoursSincePreviousBackup(SnapshotListing listing) {
     Instant now = listing.lastStoredAt();
-    return listing.scheduledOrElseManual().stream()
+    List<ListedSnapshot> newestFirst = listing.scheduledOrElseManual();
+    return newestFirst.stream()
         .map(ListedSnapshot::storedAt)
         .filter(now::isAfter)
         .findFirst()
@@ -97,18 +97,22 @@ public final class RetentionTagger {
    */
   private static List<RetentionPeriod> newestThenShuffled(
       List<RetentionPeriod> overduePeriods, Instant now) {
-    List<RetentionPeriod> shuffledPeriods = new ArrayList<>(overduePeriods);
-    Collections.shuffle(shuffledPeriods, new Random(now.getEpochSecond()));
-    Stream<RetentionPeriod> newestPeriods =
-        Stream.of(false, true)
-            .flatMap(isManual ->
-                overduePeriods.stream()
-                    .filter(period -> period.name().isManual() == isManual)
-                    .max(Comparator.comparing(RetentionPeriod::name, SnapshotName.OLDEST_FIRST))
-                    .stream());
-    return Stream.concat(newestPeriods, shuffledPeriods.stream()).distinct().toList();
+    List<RetentionPeriod> ordered = new ArrayList<>();
+    for (boolean isManual : List.of(false, true)) {
+      overduePeriods.stream()
+          .filter(period -> period.name().isManual() == isManual)
+          .max(Comparator.comparing(RetentionPeriod::name, SnapshotName.OLDEST_FIRST))
+          .ifPresent(ordered::add);
+    }
+
+    // The seed gives each backup another order, which is still reproducible.
+    List<RetentionPeriod> shuffled = new ArrayList<>(overduePeriods);
+    Collections.shuffle(shuffled, new Random(now.getEpochSecond()));
+    ordered.addAll(shuffled);
+    return ordered.stream().distinct().toList();
   }
 
+  /** Only a new tag ends a run of unchanged snapshots or failures. A failure counts as both. */
   private void tagExpiredAmong(
       List<RetentionPeriod> periods, SnapshotExpiry expiry, Instant now, long maxUnchanged)
       throws IOException, InterruptedException {
@@ -119,8 +123,9 @@ public final class RetentionTagger {
       unchangedInARow++;
       try {
         Optional<String> tag = catalog.readRetentionTag(period.name());
-        if (!period.isExpiredByTag(tag)
-            && !expiry.findExpiryTimeOrLongest(period, tag).isAfter(now)) {
+        boolean isTagged = period.isExpiredByTag(tag);
+        // Check the expiry again, because a tag or a change of the cluster can extend the period.
+        if (!isTagged && !expiry.findExpiryTimeOrLongest(period, tag).isAfter(now)) {
           catalog.putRetentionTag(period.name(), period.expiryTag());
           taggedCount++;
           unchangedInARow = 0;
@@ -138,8 +143,9 @@ public final class RetentionTagger {
 
   /**
    * Tags the backup audit's JSON records for expiration, except the newest record and the oldest
-   * object, which is a permanent marker. Backups do this for the audit function, which has no
-   * permission to tag because that would let it expire snapshots.
+   * object, which permanently marks that audits have run. S3 deletes objects with the hourly tag.
+   * Backups do this for the audit function, which has no permission to tag because that would let
+   * it expire snapshots.
    */
   private void tagAuditRecords(List<String> keysOldestFirst)
       throws IOException, InterruptedException {

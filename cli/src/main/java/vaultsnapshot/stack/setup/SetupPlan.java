@@ -23,8 +23,8 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
  * @param addresses the Vault addresses that the function will use
  * @param optionalNodeAddresses the addresses of individual Vault nodes, which the user can choose
  *     to add
- * @param addressesOfOtherEnvironments the Vault addresses of a new stack that another SAM
- *     environment also uses, mapped to that environment's name
+ * @param addressesOfOtherEnvironments for each address that a new stack shares with another SAM
+ *     environment, that environment's name
  * @param hasGatewayHeaders whether the secret has HTTP headers for a gateway in front of Vault, or
  *     will be created with the user's headers
  * @param unverifiedAddress the Vault address whose certificate the existing secret's CAs don't
@@ -90,7 +90,7 @@ public record SetupPlan(
         secretArn,
         newParameters,
         allAddresses,
-        List.of(),
+        /* optionalNodeAddresses= */ List.of(),
         addressesOfOtherEnvironments,
         hasSubnets,
         hasGatewayHeaders,
@@ -110,7 +110,7 @@ public record SetupPlan(
         optionalNodeAddresses,
         addressesOfOtherEnvironments,
         hasSubnets,
-        true,
+        /* hasGatewayHeaders= */ true,
         unverifiedAddress);
   }
 

@@ -29,11 +29,10 @@ public record SetupRequest(
     SamEnvironment defaultEnvironment = SamEnvironment.read(samConfigFile);
     List<String> matchingNames = new ArrayList<>();
     for (SamEnvironment candidate : defaultEnvironment.environmentsThatAreSetUp()) {
+      // 'sam deploy --save-params' writes a table, and can drop parameters.
+      List<String> required = List.of("ClusterName", SamEnvironment.SECRET_ARN_PARAMETER);
       if (candidate.isTable(SamEnvironment.OVERRIDES_KEY)
-          && !candidate
-              .parameters()
-              .keySet()
-              .containsAll(List.of("ClusterName", SamEnvironment.SECRET_ARN_PARAMETER))) {
+          && !candidate.parameters().keySet().containsAll(required)) {
         throw new InvalidInputException(
             samConfigFile.toString(),
             "the SAM environment [%s] lacks ClusterName or CredentialsSecretArn. Add them to its parameter_overrides; 'vault-snapshot check' shows the deployed values. They may have been removed by 'sam deploy --save-params', which keeps only the parameters on its command line."
@@ -77,6 +76,7 @@ public record SetupRequest(
         environment.environmentName().equals(SamEnvironment.DEFAULT_NAME)
             ? ""
             : "-" + environment.environmentName();
+    // CloudFormation allows no underscore in a stack's name.
     return environment.setting("stack_name").orElse("vault-snapshot" + suffix.replace('_', '-'));
   }
 }

@@ -95,7 +95,7 @@ record AlarmStatus(
       }
     }
     String state = states.isEmpty() ? "none" : String.join(", ", new LinkedHashSet<>(states));
-    return new Health(state, Optional.empty(), problems, findings);
+    return new Health(state, /* time= */ Optional.empty(), problems, findings);
   }
 
   private List<StackFinding> checkDelivery(Map<String, String> alarmNames) {
@@ -148,6 +148,7 @@ record AlarmStatus(
   }
 
   private Severity severity(String title) {
+    // Until the first backup is due, a firing alarm is only a warning.
     if (lastBackup.state().equals(BucketStatus.NONE_YET)) {
       return Severity.WARNING;
     }

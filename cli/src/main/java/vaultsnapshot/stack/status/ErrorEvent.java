@@ -39,8 +39,8 @@ record ErrorEvent(Instant time, String stream, Source source, String message) {
   /** Parses a log event. Returns nothing if it reports no failure. */
   static Optional<ErrorEvent> parse(Instant time, String stream, String text) {
     JsonObject line = Json.parseObject(text).orElseGet(JsonObject::new);
-    // Ignore platform.initReport: after a failed start, Lambda starts the function again within the
-    // invocation.
+    // Only the invocation's report counts, not platform.initReport: after a failed start, Lambda
+    // starts the function again within the invocation.
     if (Json.text(line, "type").orElse("").equals("platform.report")) {
       return describeReport(Json.objectOrEmpty(line, "record"))
           .map(message -> of(time, stream, Source.PLATFORM, message));

@@ -33,8 +33,8 @@ record FailedInvocations(BackupStack stack, Instant now) {
           .filter(lastPoint -> lastPoint.value() > 0 && lastPoint.time().isAfter(since))
           .map(lastPoint -> advice(rule, lastPoint.time()));
     } catch (ExplainedException unreadable) {
-      // The backup must stay overdue rather than become unknown. The schedule and restore test
-      // columns need the same permissions, and report their lack.
+      // Don't throw, which would turn the backup's column from "overdue" into "unknown". Other
+      // columns need the same permissions, and report that they are missing.
       return Optional.empty();
     }
   }

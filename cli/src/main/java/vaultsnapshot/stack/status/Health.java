@@ -18,9 +18,10 @@ import vaultsnapshot.stack.status.HealthProblem.Severity;
  *
  * @param state the short text to show in the column, such as "switched off"
  * @param time when the backup, audit or restore test ran, if the column is about one
+ * @param directProblems the problems, apart from those that {@link #problems} derives from findings
  * @param findings the results of extra checks, such as whether the alarms reach somebody
  * @param error the error that the function has logged since that backup or audit, if a problem led
- *     to a search
+ *     to a search of its log
  */
 public record Health(
     String state,
@@ -73,11 +74,11 @@ public record Health(
   public List<HealthProblem> problems() {
     List<HealthProblem> problems = new ArrayList<>(directProblems);
     for (StackFinding finding : findings) {
-      if (finding.result() == Result.FAILED || finding.result() == Result.WARNING) {
-        problems.add(
-            new HealthProblem(
-                finding.result() == Result.FAILED ? Severity.WARNING : Severity.UNKNOWN,
-                finding.text()));
+      // A failed extra check doesn't stop backups, and a warning means that it couldn't be run.
+      switch (finding.result()) {
+        case FAILED -> problems.add(new HealthProblem(Severity.WARNING, finding.text()));
+        case WARNING -> problems.add(new HealthProblem(Severity.UNKNOWN, finding.text()));
+        case NOTE, NOT_TRIED, PASSED -> {}
       }
     }
     return problems;

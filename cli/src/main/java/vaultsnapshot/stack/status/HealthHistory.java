@@ -49,6 +49,7 @@ public record HealthHistory(String cluster, String maxAgeHours, List<Day> days, 
     List<Day> days = new ArrayList<>();
     for (LocalDate date : firstDay.datesUntil(tomorrow).toList()) {
       Result backup = backups.getOrDefault(date, Result.NO_DATA);
+      // Backups may have been overdue during the hours without data.
       if (backup == Result.GOOD && overlaps(noDataGaps, date)) {
         backup = Result.NO_DATA;
       }
