@@ -49,10 +49,8 @@ public record RaftApi(RequestSender sender, URI node, VaultToken token) {
   }
 
   /**
-   * Removes a server from the cluster. Vault also reports success if it doesn't know the server.
-   *
-   * @throws UnclearChangeException if the cluster may have been changed
-   * @throws VaultException if the cluster wasn't changed
+   * Removes a server. Vault also reports success if it doesn't know the server. Unless the
+   * exception is an {@link UnclearChangeException}, a failure has changed nothing.
    */
   public void removePeer(String nodeId) throws IOException, InterruptedException {
     JsonObject body = Json.of("server_id", nodeId);

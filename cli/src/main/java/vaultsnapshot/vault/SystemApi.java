@@ -92,10 +92,7 @@ public record SystemApi(RequestSender sender) {
 
   /**
    * Makes a new node join the cluster of {@code leader}. The node becomes a member when you unseal
-   * it with the cluster's keys.
-   *
-   * @throws UnclearChangeException if the node may have joined
-   * @throws VaultException if the node didn't join
+   * it with the cluster's keys. A failure means the same as in {@link #bootstrap}.
    */
   public void join(URI newNode, URI leader) throws IOException, InterruptedException {
     VaultSettings settings = sender.settings();
@@ -119,9 +116,7 @@ public record SystemApi(RequestSender sender) {
 
   /**
    * Makes an unsealed node with {@code ha_storage "raft"} the first member of a new Raft cluster.
-   *
-   * @throws UnclearChangeException if the node may have created the cluster
-   * @throws VaultException if the node didn't create the cluster
+   * Unless the exception is an {@link UnclearChangeException}, a failure has changed nothing.
    */
   public void bootstrap(URI node) throws IOException, InterruptedException {
     sender.sendChange(node, VaultRequest.of(VaultOperation.BOOTSTRAP).withBody(Json.of()));

@@ -87,11 +87,8 @@ public final class ArchiveVerifier {
   }
 
   /**
-   * Verifies an archive on several cores, and copies its {@code state.bin} to {@code stateOutput}.
-   * Returns descriptions of any unrecognized content.
-   *
-   * @param reader a new reader from {@link ArchiveReader#openForUnpacking}
-   * @param entryHeadBytes the most bytes that {@code onEntry} receives from the start of each entry
+   * Verifies a new reader from {@link ArchiveReader#openForUnpacking} on several cores, copies its
+   * {@code state.bin} to {@code stateOutput}, and describes any unknown content.
    */
   public static List<String> unpack(
       ArchiveReader reader,

@@ -7,10 +7,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 public final class DamagedArchiveException extends ExplainedException {
   public static final String MESSAGE_PREFIX = "Snapshot is damaged: ";
 
-  /**
-   * The hint that is added when a download from Vault is truncated. A cluster that loses its
-   * auto-unseal service keeps working, so truncated snapshots can be the only symptom.
-   */
+  /** Truncated snapshots can be the only symptom, because the cluster keeps working. */
   private static final String SEAL_HINT =
       "Vault cuts snapshots short when its auto-unseal service is unavailable. If you use auto-unseal, check that Vault can use its KMS key, or its transit server and token";
 

@@ -60,10 +60,8 @@ public final class OuterGzip extends BulkReadInputStream {
   }
 
   /**
-   * Verifies a snapshot with or without an outer layer, on several cores. The result's size and
-   * checksums are those of the stored bytes.
-   *
-   * @param onOuterLayer runs before the verification if there is such a layer
+   * Verifies a snapshot on several cores. If it has an outer layer, runs {@code onOuterLayer}
+   * first. The result's size and checksums are those of the stored bytes.
    */
   public static VerifiedSnapshot verify(InputStream storedFile, Runnable onOuterLayer)
       throws IOException {

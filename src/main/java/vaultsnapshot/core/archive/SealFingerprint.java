@@ -43,10 +43,7 @@ public record SealFingerprint(
       }
     }
 
-    /**
-     * Extracts the KMS key's ARN from {@code SHA256SUMS.sealed}, which contains the ARN in
-     * plaintext. A regex finds its end, because the next byte is never a letter or a digit.
-     */
+    /** The sums contain the key's ARN in plaintext, never followed by a letter or a digit. */
     void addSealedSums(byte[] sealedSums) {
       kmsKeyArn =
           KMS_KEY_ARN_PATTERN

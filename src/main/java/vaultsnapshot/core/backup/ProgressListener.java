@@ -9,9 +9,8 @@ public interface ProgressListener {
   ProgressListener NONE = (stage, bytes, sizeBytes) -> {};
 
   /**
-   * Reports how many bytes of a stage are done. A stage begins with a call for 0 bytes.
-   *
-   * <p>This method is called often, and never by two threads at the same time.
+   * Reports how many bytes of a stage are done. A stage begins with a call for 0 bytes. Calls are
+   * frequent, but never concurrent.
    *
    * @param stage the name of the stage, as in the log
    * @param sizeBytes the total size; empty for downloads from Vault, which doesn't send a size

@@ -39,10 +39,7 @@ public record RunDependencies(
     InstantSource clock,
     Sleeper sleeper,
     Path temporaryDirectory) {
-  /**
-   * How long a request waits when one of Vault's rate limit quotas rejects it. Short enough to
-   * report a persistent 429 within the setup check's time limit.
-   */
+  /** Short enough to report a persistent 429 within the setup check's time limit. */
   private static final Duration MAX_RATE_LIMIT_WAIT = Duration.ofSeconds(30);
 
   /** Returns whether the CLI runs the backup. The function reads its secret from AWS instead. */

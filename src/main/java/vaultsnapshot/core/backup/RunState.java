@@ -16,10 +16,7 @@ final class RunState {
   /** What this run has stored in the S3 bucket so far, as an error message reports it. */
   enum StorageOutcome {
     NOTHING("Nothing was stored."),
-    /**
-     * The outcome of the upload's commit is unknown. S3 may complete the commit after this run has
-     * stopped waiting for the response.
-     */
+    /** S3 may complete the commit after this run has stopped waiting for the response. */
     UNCLEAR("The snapshot may still have reached S3. To find out, run 'vault-snapshot list'."),
     COMMITTED(
         "The snapshot is stored and complete, and you can restore it. Only its receipt (a .json metadata file) is missing. The next daily backup audit will tell you how to create that file."),

@@ -32,10 +32,8 @@ public record Gap(Kind kind, Instant from, Instant to) {
   }
 
   /**
-   * Finds the gaps from {@code start} until now, oldest first.
-   *
-   * @param ages the age of the newest snapshot in seconds, with one data point for each hour in
-   *     which the age check ran
+   * Finds the gaps from {@code start} until now, oldest first. {@code ages} has the newest
+   * snapshot's age in seconds, for each hour in which the age check ran.
    */
   static List<Gap> find(List<Point> ages, Duration maxAge, Instant start, Instant now) {
     List<Gap> overdueGaps = overdueGaps(ages, maxAge, now);

@@ -18,7 +18,6 @@ import vaultsnapshot.stack.status.HealthProblem.Severity;
  * Reads the backup status of the cluster that a stack backs up. It changes nothing.
  *
  * @param otherStacks the other known stacks, in any account and Region
- * @param backupCommand the command with which the user can take a backup
  */
 public record StatusReader(
     BackupStack stack,
