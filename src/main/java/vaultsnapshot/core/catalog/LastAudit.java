@@ -37,6 +37,7 @@ public record LastAudit(
    *
    * @param key the snapshot's S3 key
    * @param storedAt when S3 stored the object. A different time shows that the object was replaced
+   * @param defect the problem that an audit found with the snapshot, if any
    */
   public record SnapshotVerdict(String key, Instant storedAt, Optional<String> defect) {}
 
