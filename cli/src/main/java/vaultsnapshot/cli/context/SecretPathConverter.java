@@ -18,7 +18,7 @@ public final class SecretPathConverter implements ITypeConverter<String> {
     return path.strip().replaceAll("^/+|/+$", "").replaceAll("/+", "/");
   }
 
-  /** For an optional positional parameter, where picocli would hide a converter's error. */
+  /** Converts an optional positional parameter, for which picocli would hide the error. */
   public static List<String> parseAll(List<String> typedPaths) throws InvalidInputException {
     try {
       return typedPaths.stream().map(new SecretPathConverter()::convert).toList();

@@ -182,7 +182,7 @@ public record ArgumentErrorText(List<String> arguments, ParameterException failu
     return distances[typedName.length()][name.length()];
   }
 
-  /** The invalid value could be a secret. */
+  /** Leaves out the invalid value, because it could be a secret. */
   private String messageWithoutValue() {
     String message =
         Optional.ofNullable(failure.getMessage())

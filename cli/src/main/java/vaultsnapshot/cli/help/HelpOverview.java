@@ -40,7 +40,7 @@ public final class HelpOverview {
         .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, _ -> layout.wrap(formatCommandList(root)));
   }
 
-  /** The top-level help needs only the name and header, and reading the options is slow. */
+  /** The top-level help needs only the name and header, and reflection on options is slow. */
   public static CommandSpec stubOf(Object command) {
     Command annotation = command.getClass().getAnnotation(Command.class);
     CommandSpec header = CommandSpec.create().name(annotation.name());

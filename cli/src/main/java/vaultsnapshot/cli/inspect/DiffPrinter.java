@@ -90,7 +90,7 @@ record DiffPrinter(
     return "Downloading %d snapshots (%s).".formatted(snapshots.size(), Amounts.size(bytes));
   }
 
-  /** A suggested command repeats {@code typedFrom}, the command's FROM argument. */
+  /** {@code typedFrom} is the command's FROM argument, which suggested commands repeat. */
   void printChanges(Interval interval, String typedFrom) {
     SnapshotDiff diff = interval.diff();
     if (printsJson) {

@@ -11,7 +11,7 @@ import vaultsnapshot.cli.terminal.Layout;
 import vaultsnapshot.cli.terminal.TextTable;
 import vaultsnapshot.recovery.inspect.diff.SnapshotDiff;
 
-/** The intervals of {@code diff --since} that have changes or gaps, as shown on a terminal. */
+/** The terminal table of {@code diff --since}. It hides intervals known to be unchanged. */
 final class HistoryTable {
   private static final int TIMES_WIDTH = 2 * "2026-12-24T09:23:00Z  ".length();
 

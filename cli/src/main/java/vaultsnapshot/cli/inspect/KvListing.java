@@ -24,7 +24,7 @@ final class KvListing {
   private long deletedCount;
   private boolean isEmpty = true;
 
-  /** Whole secrets in the batch would survive young-generation collections and grow the heap. */
+  /** Kept instead of whole secrets, which would survive young GCs and grow the heap. */
   private record Row(String path, String text) {}
 
   KvListing(CommandContext context, String namespacePrefix) {

@@ -214,7 +214,7 @@ public final class OpenCommand implements Callable<Integer> {
     return installed;
   }
 
-  /** The temporary server gets no leases and reads few records, so its start proves little. */
+  /** Decrypts every record, because the server gets no leases and reads few others at startup. */
   private void checkRecords(OpenSnapshot source, String location) throws IOException {
     RecordCheck recordCheck = RecordCheck.of(source);
     if (record) {

@@ -28,7 +28,7 @@ final class PathFilter {
     this.paths = new ArrayList<>(typedPaths);
   }
 
-  /** Also respells policy paths as they are stored, and adds to {@link #corrections()}. */
+  /** Normalizes the filter's policy paths, collects {@link #corrections()}, and compares. */
   SnapshotDiff diff(OpenSnapshot before, OpenSnapshot after) throws IOException {
     Set<String> namespaces = new HashSet<>(before.namespacePaths());
     namespaces.addAll(after.namespacePaths());

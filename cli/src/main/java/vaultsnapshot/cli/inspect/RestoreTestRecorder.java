@@ -88,7 +88,7 @@ final class RestoreTestRecorder {
     }
   }
 
-  /** Notes the snapshot's location for the summary, and its SHA-256 once the result is read. */
+  /** Notes the snapshot's location, and returns a wrapper that notes its SHA-256 when read. */
   SelectedSnapshot withHashRecording(SelectedSnapshot selected) {
     location = selected.location();
     return new HashedSnapshot(selected, hash -> sha256 = hash);

@@ -52,7 +52,7 @@ record SnapshotComparer(
       context.inform("From: " + from.location());
       context.inform("To:   " + to.location());
       try (SnapshotPair files = SnapshotPair.unpack(context, from, to)) {
-        // The Raft index check of --history files is put off, because it is redundant or slow.
+        // For --history files, the Raft index and node checks are either redundant or slow.
         TemporarySnapshot fromFile = files.first().postponeChecksIfFromHistory();
         TemporarySnapshot toFile = files.second().postponeChecksIfFromHistory();
 
@@ -71,7 +71,7 @@ record SnapshotComparer(
     }
   }
 
-  /** Warns about damaged records, and hides them. The second check reuses the first for speed. */
+  /** Warns about the snapshots' damaged records, and compares the rest. */
   private Interval compareReadable(
       SelectedSnapshot from, CheckedSnapshot start, SelectedSnapshot to, CheckedSnapshot end)
       throws IOException, InterruptedException {

@@ -25,7 +25,7 @@ public final class SnapshotReadOptions extends SpareKeyOption {
     return argument;
   }
 
-  /** It isn't an error, because a secret's name may end with ".snap" too. */
+  /** Only warns, because a secret's name may end with ".snap" too. */
   public void warnIfSnapshotFiles(CommandContext context, List<String> vaultPaths) {
     for (String path : vaultPaths) {
       if (argument.equals(SnapshotSelector.NEWEST)

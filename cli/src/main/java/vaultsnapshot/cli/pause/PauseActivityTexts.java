@@ -15,6 +15,7 @@ final class PauseActivityTexts {
         + formatActivityList(activity);
   }
 
+  /** The pause's restore may have reverted concurrent writes and lease revocations. */
   static List<String> overwrittenWriteWarnings(PauseActivity activity) {
     List<String> lines = new ArrayList<>();
     if (!activity.isQuiet()) {

@@ -22,7 +22,7 @@ public final class PauseReport implements PauseRunner.Listener {
   private final PausePlan plan;
   private final RunRecorder runRecord;
 
-  /** Whether a file has the advice on restoring the backup, so only a failure prints it. */
+  /** If the advice on restoring the backup is in a file, only a failure prints it. */
   private boolean isRestoreAdviceSaved;
 
   private Optional<Path> backupAwaitingAdvice = Optional.empty();

@@ -113,7 +113,7 @@ public final class RunRecorder implements AutoCloseable {
     return runners.stream().anyMatch(PlanRunner::hasSentWrites);
   }
 
-  /** The code that threw the error doesn't know that an earlier plan may have written. */
+  /** Corrects "nothing was changed", because the code that threw can't know of earlier plans. */
   public ExplainedException correctUnchangedClaim(ExplainedException error) {
     return hasSentWrites() ? NothingChangedClaim.correct(error) : error;
   }

@@ -94,7 +94,7 @@ public record PlanReport(
    * @param namespace the user's {@code VAULT_NAMESPACE}, to which displayed paths are relative
    */
   public record Cluster(String address, String id, String name, String namespace) {
-    /** Returns the {@code CLUSTER_NAME} in a snapshot's S3 key, if it has this cluster's ID. */
+    /** Returns the {@code CLUSTER_NAME} in the S3 key of a snapshot with this cluster's ID. */
     public Optional<String> backupClusterNameOf(SnapshotWithFile storedSnapshot)
         throws IOException {
       return storedSnapshot.snapshot().clusterId().equals(Optional.of(id))

@@ -26,7 +26,7 @@ import vaultsnapshot.recovery.snapshot.names.IdentityPath;
 /**
  * Renders a note of a plan, which has only a code, paths and values, as a message. It also has the
  * helpers for such messages. Each {@code ...Advice} method returns the end of a sentence, such as
- * "run: ...". The <em>related</em> paths are the note's own, such as a missing mount.
+ * "run: ...". <em>Related</em> paths are those that the note refers to, such as a missing mount.
  *
  * @param item the path under which the note is listed
  * @param itemsSharingMessage the paths of all items that share this message, so that one suggested
@@ -86,7 +86,6 @@ public record NoteRenderer(
     return suggestions.recoverAdvice(command -> command.including(note.paths()));
   }
 
-  /** Says how to recover a transit key under its name plus {@code suffix}. */
   String copyKeyAdvice(String suffix) {
     return suggestions.hasOtherTargetPath()
         ? "choose a new name with --to."
@@ -160,7 +159,7 @@ public record NoteRenderer(
     return ":" + vaultCommand("write", arguments);
   }
 
-  /** Only for values that can't come from the cluster, such as field names that the CLI defines. */
+  /** Use only for values that can't come from the cluster, such as the CLI's own field names. */
   String unquotedValues() {
     return Printable.escapeLine(String.join(", ", note.values()));
   }

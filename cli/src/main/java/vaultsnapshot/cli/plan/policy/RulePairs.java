@@ -20,7 +20,10 @@ import java.util.regex.Pattern;
  * lines of a long diff show what changes.
  */
 final class RulePairs {
-  /** More are replaced with their count. Vault has fewer capabilities, so those always show. */
+  /**
+   * If a list has more unchanged values, only their count is shown. Vault has fewer capabilities
+   * than this, so those are always listed.
+   */
   private static final int MAX_UNCHANGED_VALUES = 10;
 
   private static final String STRING_REGEX = "\"(?:\\\\.|[^\"\\\\])*+\"";

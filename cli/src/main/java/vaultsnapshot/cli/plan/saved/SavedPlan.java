@@ -60,7 +60,7 @@ public record SavedPlan(
     JsonFile.write(file, json);
   }
 
-  /** Overwrites only a plan or an empty file, so a wrong tab completion can't destroy a key. */
+  /** An existing file must be empty or a plan, so a wrong tab completion can't destroy a key. */
   public static void requireWritable(Path file) throws InvalidInputException {
     if (SecretsInArguments.hasSecret(file.toString())) {
       throw new InvalidInputException(

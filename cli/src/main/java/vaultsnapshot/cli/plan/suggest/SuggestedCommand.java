@@ -32,7 +32,7 @@ public sealed interface SuggestedCommand extends CliCommand
   /** Selects the snapshot to recover from, which for {@code undo} is FROM. */
   String snapshotArgument();
 
-  /** Without any flag, returns the same command, if its arguments alone can repeat the run. */
+  /** With no flags, returns the same command, if arguments alone can repeat the run. */
   Optional<SuggestedCommand> withAddedFlags(Flag... additions);
 
   Optional<SuggestedCommand> excluding(List<FullPath> additions);
@@ -53,6 +53,5 @@ public sealed interface SuggestedCommand extends CliCommand
     return recoverSnapshotPaths(missingPaths);
   }
 
-  /** Returns a {@code recover --to} of one item. */
   Optional<SuggestedCommand> recoverTo(FullPath item, FullPath target);
 }

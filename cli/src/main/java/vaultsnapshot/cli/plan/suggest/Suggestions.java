@@ -64,7 +64,7 @@ public record Suggestions(
         /* isOtherCluster= */ true);
   }
 
-  /** Both options need a pause, which only works in the cluster that took the snapshot. */
+  /** These flags need a pause, which only works in the cluster that took the snapshot. */
   private boolean needsSourceCluster(Flag... flags) {
     return isOtherCluster
         && Stream.of(flags).anyMatch(flag -> flag == Flag.WHOLE || flag == Flag.EXACT);
@@ -139,13 +139,12 @@ public record Suggestions(
             .orElse(asRecover().isPresent() ? " " + snapshotOption() : ".");
   }
 
-  /** Suggests a derived {@code recover}. Without one, names the {@code flags} it would need. */
+  /** Suggests the derived {@code recover}, or else names the {@code flags} that it needs. */
   public String recoverAdvice(
       Function<SuggestedCommand, Optional<SuggestedCommand>> derivation, Flag... flags) {
     if (needsSourceCluster(flags)) {
       return NEEDS_SOURCE_CLUSTER_ADVICE;
     }
-    // Of these flags, only --overwrite can be combined with --to.
     if (hasOtherTargetPath() && !Stream.of(flags).allMatch(Flag.OVERWRITE::equals)) {
       return "you need %sinstead of --to, which writes to the original path."
           .formatted(formatFlags(flags));
@@ -191,7 +190,6 @@ public record Suggestions(
         .recoverItemsAdvice(items);
   }
 
-  /** Says how to revert only these paths, including their passwords and keys. */
   public String oldCredentialsAdvice(List<FullPath> paths) {
     return asUndo().isPresent()
         ? undoAdvice(paths, command -> command.withOldCredentials(paths))
@@ -231,7 +229,7 @@ public record Suggestions(
         paths, command -> command.withPeriod(command.snapshotArgument(), Optional.empty()));
   }
 
-  /** Returns an {@code undo} of the recovered prefixes that lets the user pick an interval. */
+  /** Returns an {@code undo} of the requested prefixes that lets the user pick an interval. */
   public Optional<String> interactiveUndoCommand() {
     return asRecover()
         .filter(_ -> canSuggestInteractiveUndo)

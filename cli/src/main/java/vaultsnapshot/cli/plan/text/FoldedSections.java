@@ -86,7 +86,7 @@ final class FoldedSections {
     return new FoldedSections(sections, layout, maxHeight, 0);
   }
 
-  /** Each step takes what fits and leaves the rest, so the order is their priority. */
+  /** Each step takes the lines that it can use, so the steps are in order of priority. */
   private void distributeFreeLines() {
     List<RowGroup> riskyGroups = groupsSmallestFirst(Section::isRisky);
     List<RowGroup> otherGroups = groupsSmallestFirst(section -> !section.isRisky());
