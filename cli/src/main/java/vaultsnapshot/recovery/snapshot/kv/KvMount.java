@@ -31,7 +31,7 @@ public record KvMount(String path, String dataStoragePrefix, boolean isVersioned
     };
   }
 
-  /** KV v2 keeps its entries one level below the mount's prefix, under a second UUID. */
+  /** Returns the whole mount's prefix. KV v2 keeps its entries below it, under a second UUID. */
   String mountStoragePrefix() {
     return isVersioned ? dataStoragePrefix.replaceFirst("[^/]+/$", "") : dataStoragePrefix;
   }

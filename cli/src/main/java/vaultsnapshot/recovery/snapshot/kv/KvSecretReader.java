@@ -73,7 +73,7 @@ public record KvSecretReader(Namespace namespace) {
     }
   }
 
-  /** Returns the engines that were searched, without checking that they are complete. */
+  /** Lists the secrets at and below a path. Returns their engines, which may be incomplete. */
   private List<KvMount> listReadable(String path, Consumer<ListedSecret> found) throws IOException {
     String prefix = path.isEmpty() ? "" : path + "/";
     List<KvMount> mounts =
@@ -220,7 +220,7 @@ public record KvSecretReader(Namespace namespace) {
     return find(path, version).read();
   }
 
-  /** Fails if the version is missing. Its data is decrypted only when the result is read. */
+  /** Like {@link #read}, but decrypts the secret's data only when the result is read. */
   public LazyContent<KvSecret> find(String path, Optional<Long> version)
       throws IOException, InterruptedException {
     KvMount mount = requireKvMount(path);

@@ -29,7 +29,7 @@ public record KvVersion(
     return state == State.READABLE;
   }
 
-  /** Compares times too, because numbers repeat after a secret is recreated or restored. */
+  /** Compares times too: numbers repeat after a secret is recreated or a cluster is restored. */
   public boolean isSameAs(KvVersion other) {
     return number == other.number && writtenAt.equals(other.writtenAt);
   }

@@ -30,6 +30,7 @@ public final class TestedVersions {
         .orElseThrow();
   }
 
+  /** Ignores patch numbers, and compares only with versions of the same product. */
   public static boolean isNewerThanTested(ServerVersion version) {
     return newestFor(version).isOlderThan(version.withoutPatch());
   }

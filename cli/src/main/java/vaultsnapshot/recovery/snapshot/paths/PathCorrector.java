@@ -149,7 +149,6 @@ record PathCorrector(Map<String, String> mountKinds, String namespace, boolean i
         .orElse("");
   }
 
-  /** Returns an empty string for an unknown mount. */
   private String kindOf(String mount) {
     return mountKinds.getOrDefault(mount, "");
   }

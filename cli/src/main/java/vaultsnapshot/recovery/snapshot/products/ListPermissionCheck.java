@@ -24,7 +24,7 @@ public final class ListPermissionCheck {
       return segments.size() > 1 && Set.of("", "*", "+").contains(segments.getLast());
     }
 
-    /** True unless it ends in / or *. So {@code a/+} matches {@code a/b}, but not {@code a/b/}. */
+    /** For example, a rule for {@code a/+} matches {@code a/b}, but not {@code a/b/}. */
     boolean matchesOnlyWithoutSlash() {
       return !segments.getLast().matches("|.*\\*");
     }

@@ -63,8 +63,8 @@ record ParameterBlocks(String policyText) {
   }
 
   /**
-   * Returns the parameters' names in a block: none if there is no block, and no set at all if it
-   * isn't one flat object. The server ignores the case of the block's and the parameters' names.
+   * Returns the parameters' names in a block, or nothing if it isn't one flat object. A missing
+   * block has no names. The server ignores the case of the block's and the parameters' names.
    */
   private Optional<Set<String>> parameterNamesIn(String blockName) {
     String upToNextBrace = "(?<content>(?:" + QUOTED_STRING_REGEX + "|[^{}\"])*+)";

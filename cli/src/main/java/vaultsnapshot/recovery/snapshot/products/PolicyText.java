@@ -113,7 +113,6 @@ public record PolicyText(String rules) {
         .toList();
   }
 
-  /** Returns whether there is a block with this name, such as {@code control_group}. */
   boolean hasBlock(String block) {
     Pattern opening = Pattern.compile(ParameterBlocks.openingRegex(block));
     return opening.matcher(parameterBlocks().textWithoutBlockContents()).find();
@@ -124,7 +123,7 @@ public record PolicyText(String rules) {
     return IDENTITY_TEMPLATE.matcher(DEFAULT_ENTITY_PATH.matcher(rules).replaceAll("")).find();
   }
 
-  /** Vault checks each element of a sent list against these values, OpenBao the whole list. */
+  /** If a client sends a list, Vault checks each element, but OpenBao only the whole list. */
   boolean hasDeniedValueList() {
     return parameterBlocks().hasValueListIn(ParameterBlocks.DENIED_PARAMETERS);
   }

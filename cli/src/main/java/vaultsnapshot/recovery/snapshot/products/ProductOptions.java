@@ -44,6 +44,8 @@ public final class ProductOptions {
   public static final EntryKind MOUNT = new EntryKind("", "", "tune");
 
   private static final long ACME_MAX_TTL_NANOS = Duration.ofDays(90).toNanos();
+
+  /** The stored number of this {@code leaf_not_after_behavior} of a PKI issuer. */
   private static final int ALWAYS_ENFORCE_ERR = 3;
 
   public static final List<Option> VAULT_ONLY =
@@ -231,7 +233,7 @@ public final class ProductOptions {
     return new Option(entryKind, name, /* widensAccessIfLost= */ false, isUsed);
   }
 
-  /** For an option that restricts access while false. {@code field} is its name in storage. */
+  /** Creates an option that restricts access while false. {@code field} is its stored name. */
   private static Option restrictsWhileFalse(
       EntryKind entryKind, String name, String field, Predicate<JsonObject> isAffected) {
     return widensIfLost(entryKind, name + "=false", isAffected.and(fieldIsSet(field).negate()));

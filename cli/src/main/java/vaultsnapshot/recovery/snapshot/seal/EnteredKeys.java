@@ -86,7 +86,7 @@ public final class EnteredKeys implements AutoCloseable {
     return keys.stream().filter(key -> key.length == keyLengthFor(threshold)).toList();
   }
 
-  /** Returns the first result, or throws {@link WrongKeyException} if no combination works. */
+  /** Returns the first success, or throws {@link WrongKeyException} if no combination works. */
   public <T> T open(Opener<T> opener) throws IOException {
     WrongKeyException failure = new WrongKeyException("Enter more keys.");
     for (int threshold : thresholds) {

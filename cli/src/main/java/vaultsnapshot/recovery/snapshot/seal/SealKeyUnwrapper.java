@@ -32,7 +32,7 @@ public interface SealKeyUnwrapper {
     return template.withContent(content, key);
   }
 
-  /** Tells transit keys apart by trying them, because a transit message doesn't name its key. */
+  /** Only a transit seal overrides this: its messages don't name their key, so it tries each. */
   default boolean needDifferentKeys(SealedMessage message, SealedMessage other) throws IOException {
     return false;
   }

@@ -48,7 +48,7 @@ public final class SpareKeys {
     return candidates.isEmpty();
   }
 
-  /** There can be several, because a rekey can change the threshold. */
+  /** Returns the recovery key thresholds. There can be several, after a rekey. */
   public List<Integer> thresholds() {
     return candidates.stream().map(SpareKey::threshold).distinct().sorted().toList();
   }
@@ -121,7 +121,6 @@ public final class SpareKeys {
         .equals(snapshot.sha256OfEntry(SealFingerprint.ROOT_KEY_PATH));
   }
 
-  /** Returns whether any spare key was created with the snapshot's recovery keys. */
   public boolean hasRecoveryKeysOfSnapshot() {
     String recoveryKeyHash = snapshot.sha256OfEntry(SealFingerprint.RECOVERY_KEY_PATH);
     return candidates.stream()

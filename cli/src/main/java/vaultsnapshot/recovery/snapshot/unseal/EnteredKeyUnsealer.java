@@ -20,7 +20,7 @@ final class EnteredKeyUnsealer implements AutoCloseable {
   private final UnsealDialog dialog;
   private final RememberedKeys lastKeys = new RememberedKeys();
 
-  /** Kept separately, because a pause needs them again after a snapshot's keys were entered. */
+  /** The running cluster's keys, which a pause needs again after a snapshot's were entered. */
   private final RememberedKeys clusterKeys = new RememberedKeys();
 
   /** All entered static keys, because one that was wrong at one prompt can fit a later one. */
