@@ -101,7 +101,7 @@ public record BackupStack(
         outputs);
   }
 
-  /** Tests parameters that all template versions have, because their descriptions differ. */
+  /** Looks for parameters that all versions have, because the template's description varies. */
   private boolean usesOurTemplate() {
     return parameters
         .keySet()

@@ -102,7 +102,7 @@ record Cron(
   }
 
   private boolean matchesDay(LocalDate day) {
-    int weekday = day.getDayOfWeek().getValue() % 7 + 1; // Java counts from Monday.
+    int weekday = day.getDayOfWeek().getValue() % 7 + 1; // Java's day 1 is Monday, not Sunday.
     return daysOfMonth.contains(day.getDayOfMonth())
         && months.contains(day.getMonthValue())
         && weekdays.contains(weekday);

@@ -73,7 +73,7 @@ public record StackFinder(
     return matches;
   }
 
-  /** Returns the stack of {@link #environmentOf}, or empty, without calling AWS, if it has none. */
+  /** Returns the stack of the cluster's SAM environment. If none matches, doesn't call AWS. */
   public Optional<BackupStack> findViaSamConfig(Optional<String> cluster)
       throws ExplainedException {
     Optional<SamEnvironment> environment = environmentOf(cluster);

@@ -16,7 +16,7 @@ import vaultsnapshot.stack.samconfig.SamEnvironment;
 
 /** Finds stack parameters that are probably mistakes. */
 record ParameterCheck(BackupStack stack) {
-  /** Reports each parameter that differs from samconfig.toml, or else from its default. */
+  /** Reports each parameter that differs from samconfig.toml or, if unset there, its default. */
   List<StackFinding> compareWith(SamEnvironment environment) {
     Map<String, String> configuredValues;
     try {

@@ -113,8 +113,8 @@ public final class SamEnvironment {
   /** Returns whether this environment is filled in for a real cluster, unlike the sample. */
   public boolean isSetUp() throws InvalidInputException {
     String secretArn = parameter(SECRET_ARN_PARAMETER);
-    // A table counts even without the ARN: "sam deploy --save-params" writes one, and drops the
-    // parameters that weren't on its command line.
+    // Overrides in a TOML table count even without the ARN: "sam deploy --save-params" writes such
+    // a table, and drops the parameters that weren't on its command line.
     return secretArn.isEmpty() ? isTable(OVERRIDES_KEY) : !hasPlaceholderSecret();
   }
 
@@ -191,7 +191,7 @@ public final class SamEnvironment {
     return !toml.keys(settingPath(key)).isEmpty();
   }
 
-  /** Returns the command whose table has a setting, or {@code deploy} if neither has it. */
+  /** Returns {@code global} if only that table has the setting, and otherwise {@code deploy}. */
   private String tableOf(String key) {
     return Stream.of("deploy", "global")
         .filter(command -> toml.keys(List.of(environmentName, command, "parameters")).contains(key))

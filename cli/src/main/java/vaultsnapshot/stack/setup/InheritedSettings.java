@@ -54,7 +54,7 @@ public record InheritedSettings(
     PER_CLUSTER
   }
 
-  /** Sorts the source's settings into copied and skipped ones, except those already set. */
+  /** Copies or skips each of the source's settings that the new environment doesn't set itself. */
   static InheritedSettings of(
       SamEnvironment source,
       Set<String> alreadySetNames,

@@ -56,8 +56,8 @@ public record OperatorAccess(TokenStatus token, Optional<List<String>> groupIds)
   }
 
   /**
-   * Returns whether this may be the token's entity or group. If its groups are unknown, any group
-   * counts that has policies, all of which the token has.
+   * Returns whether this may be the token's entity or group. If the token's groups are unknown, a
+   * group counts if it has policies and the token has all of them.
    */
   public boolean mayBeEntityOrGroup(Identity current) {
     if (groupIds.isPresent() || current.isEntity()) {

@@ -77,8 +77,7 @@ public final class PkiComparer {
     JsonObject settings = storedSettings.deepCopy();
     // Omit empty strings. Vault stores unset URLs that way, but rejects them in a request.
     settings.asMap().values().removeIf(new JsonPrimitive("")::equals);
-    // Don't send the version, because the server computes it.
-    settings.remove("version");
+    settings.remove("version"); // The server computes it.
     return settings;
   }
 

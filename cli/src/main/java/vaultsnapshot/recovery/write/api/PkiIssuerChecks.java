@@ -29,7 +29,7 @@ public final class PkiIssuerChecks {
 
   private PkiIssuerChecks() {}
 
-  /** Returns whether no issuer uses the private key with this name (or ID, if unnamed) yet. */
+  /** Returns whether a private key with this name (or ID, if unnamed) exists without an issuer. */
   public static boolean hasKeyWithoutIssuer(
       SnapshotMounts snapshot, NamespacedMount engine, String name) throws IOException {
     Namespace namespace = snapshot.namespaceContaining(engine);

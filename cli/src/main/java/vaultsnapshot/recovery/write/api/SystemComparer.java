@@ -50,7 +50,7 @@ public final class SystemComparer {
     return compareItem(systemMount, name, toQuotaItem(stored, path), live);
   }
 
-  /** The write suits any item: {@code writeQuota} only adds a retry without one quota field. */
+  /** {@code writeQuota} can write any item: it only adds a retry without {@code inheritable}. */
   private static LiveComparison compareItem(
       LiveMount systemMount, String name, JsonItem wanted, Optional<JsonObject> live) {
     return wanted.compare(

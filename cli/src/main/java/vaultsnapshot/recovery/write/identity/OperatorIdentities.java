@@ -24,7 +24,7 @@ import vaultsnapshot.recovery.write.api.OperatorAccess;
 final class OperatorIdentities {
   private final OperatorAccess access;
   private final List<IdentityEdit> operatorEdits;
-  private final Predicate<String> isRewritten; // Whether the run writes the policy with a name.
+  private final Predicate<String> isRewritten; // Whether the run writes the named ACL policy.
   private final boolean rewritesPolicyOrLeavesGroup;
 
   OperatorIdentities(

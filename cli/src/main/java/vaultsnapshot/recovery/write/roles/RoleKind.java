@@ -160,8 +160,9 @@ enum RoleKind {
         .findFirst();
   }
 
-  /** Token roles are stored under {@code sys/}, but served under {@code auth/token/}. */
+  /** Returns a role's API path, relative to its namespace. */
   String apiPath(Mount mount, String role) {
+    // Token roles are stored under sys/, but served under auth/token/.
     return (this == TOKEN ? "" : mount.path()) + apiPrefix + role;
   }
 

@@ -46,7 +46,7 @@ final class StoredRole {
   static Optional<JsonObject> toApiFormat(RoleKind kind, JsonObject record) {
     JsonObject flatRecord = record.deepCopy();
     if (kind == RoleKind.DATABASE) {
-      // Ignore the name, because Vault 2.0 stores it when a role is updated, but not created.
+      // Ignore the name, because Vault 2.0 stores it only on an update, not on creation.
       flatRecord.remove("name");
       if (flatRecord.remove("statements") instanceof JsonObject statements) {
         statements.asMap().forEach((name, value) -> flatRecord.add(name + "_statements", value));
