@@ -23,7 +23,7 @@ public final class SizeDrop {
   /** Beyond this many snapshots, the search for one that the function took goes by names alone. */
   private static final int MAX_SNAPSHOTS_SEARCHED = 20;
 
-  /** Slightly less, because the events of an hourly schedule aren't exactly punctual. */
+  /** Slightly less than an hour, because an hourly schedule's events aren't exactly punctual. */
   private static final Duration ABOUT_AN_HOUR = Duration.ofMinutes(58);
 
   private final Receipt receipt;

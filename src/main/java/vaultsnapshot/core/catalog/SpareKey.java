@@ -11,8 +11,8 @@ import vaultsnapshot.core.text.Printable;
 import vaultsnapshot.core.text.RecordJson;
 
 /**
- * A cluster's root key, encrypted with its recovery keys. This class is the JSON file, and encrypts
- * nothing. docs/dev/formats.md describes the format, which every later release must be able to
+ * A cluster's root key, encrypted with its recovery keys. This class only parses and formats the
+ * JSON file. docs/dev/formats.md describes the format, which every later release must be able to
  * read.
  *
  * @param createdAt the creation time in ISO 8601. Kept as a string, because its exact bytes are

@@ -16,7 +16,10 @@ import vaultsnapshot.core.s3.BucketObject;
 import vaultsnapshot.core.tasks.Task;
 import vaultsnapshot.core.text.Printable;
 
-/** Reads a stored snapshot completely, and compares it with its receipt and S3's checksum. */
+/**
+ * Reads a stored snapshot completely, and compares it with its receipt and S3's checksum. {@code
+ * onBytes} receives the number of bytes read so far, beginning with 0.
+ */
 public record StoredSnapshotCheck(SnapshotCatalog catalog, Cores cores, LongConsumer onBytes) {
   private static final String MISSING_RECEIPT_MESSAGE = "The receipt is missing";
 

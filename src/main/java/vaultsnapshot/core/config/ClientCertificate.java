@@ -4,7 +4,7 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/** A TLS client certificate. In {@code chain}, its issuers follow it if the PEM text has them. */
+/** A TLS client certificate. The chain starts with the certificate, followed by any issuers. */
 public record ClientCertificate(List<X509Certificate> chain, PrivateKey key) {
 
   @Override

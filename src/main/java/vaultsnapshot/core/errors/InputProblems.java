@@ -17,7 +17,7 @@ public final class InputProblems {
     this(Map.of());
   }
 
-  /** Messages show some settings by another name, such as BAO_ADDR for VAULT_ADDR. */
+  /** Takes a map from a setting's usual name to the one the user set: VAULT_ADDR to BAO_ADDR. */
   public InputProblems(Map<String, String> displayNames) {
     this.displayNames = Map.copyOf(displayNames);
   }

@@ -116,7 +116,7 @@ public record S3ErrorMapper(
       }
     }
     String rootCauseText = Failures.causeChain(failure).getLast().toString();
-    // By default, the SDK puts the bucket's name in the host name, which other stores may not have.
+    // By default, the SDK puts the bucket's name in the host name. Not every store supports that.
     if (rootCauseText.contains(" " + settings.bucket() + ".")
         && !rootCauseText.contains(".amazonaws.")) {
       return rootCauseText

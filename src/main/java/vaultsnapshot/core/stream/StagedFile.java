@@ -104,7 +104,7 @@ public final class StagedFile extends OutputStream {
     }
   }
 
-  /** Writes call this as needed. Call it before you write content of known size, to fail early. */
+  /** {@link #write} checks the space too. To fail early, call this if you know the total size. */
   public void requireSpace(long bytes) throws IOException {
     long neededBytes = bytes + RESERVE_BYTES;
     long usableBytes = freeSpace.getAsLong();
@@ -117,7 +117,6 @@ public final class StagedFile extends OutputStream {
     bytesUntilSpaceCheck = Math.min(usableBytes - RESERVE_BYTES, MAX_UNCHECKED_BYTES);
   }
 
-  /** Truncates the file, so that it can be written again from the start. */
   public void clear() throws IOException {
     channel.truncate(0);
   }

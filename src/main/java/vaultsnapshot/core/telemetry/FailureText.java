@@ -15,7 +15,7 @@ final class FailureText {
 
   private FailureText() {}
 
-  /** Formats the causes and their suppressed exceptions as one line, without repeated messages. */
+  /** Joins a failure, its causes and suppressed exceptions in one line, skipping repeated text. */
   static String formatCauseChain(Throwable failure) {
     StringBuilder text = new StringBuilder();
     for (Throwable cause : Failures.causeChain(failure)) {

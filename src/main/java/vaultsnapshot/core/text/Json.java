@@ -192,7 +192,6 @@ public final class Json {
     }
   }
 
-  /** Returns the string at {@code name}, or empty if there is none. */
   public static Optional<String> text(JsonObject object, String name) {
     return primitive(object, name).filter(JsonPrimitive::isString).map(JsonElement::getAsString);
   }

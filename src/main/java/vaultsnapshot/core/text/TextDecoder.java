@@ -27,7 +27,7 @@ public final class TextDecoder {
     return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
   }
 
-  /** Encodes the text again instead of searching it for U+FFFD, which valid text can contain. */
+  /** Checks for valid UTF-8 or UTF-16 by re-encoding, because valid text can contain U+FFFD. */
   public static boolean isValid(byte[] bytes) {
     Charset charset = detectCharset(bytes);
     return Arrays.equals(new String(bytes, charset).getBytes(charset), bytes);

@@ -124,7 +124,7 @@ public final class VaultClient implements AutoCloseable {
     return findActiveNode(List.of());
   }
 
-  /** Asks the trusted ones of {@code extraAddresses} as well as the configured addresses. */
+  /** Asks the configured addresses and {@code extraAddresses}, skipping any untrusted extras. */
   public ActiveNode findActiveNode(List<URI> extraAddresses)
       throws VaultException, InterruptedException {
     sender.transport().closeIdleConnections();
