@@ -134,7 +134,7 @@ public record DataApi(
     return readKeys(path, "?list=true");
   }
 
-  /** Reads the path. Returns false after a 403, and true if it succeeds or finds no data. */
+  /** Reads the path. Returns false after a 403, and true even if the path has no data. */
   public boolean canRead(String path) throws VaultException, InterruptedException {
     VaultResponse response = readRaw(path);
     if (response.status() == 403) {
@@ -200,7 +200,10 @@ public record DataApi(
         : Optional.of(requireSuccess(response).requireData());
   }
 
-  /** Writes a body without secrets. Returns the response's {@code data}, or an empty object. */
+  /**
+   * Writes a body that has no secret values, so error messages may quote it. Returns the response's
+   * {@code data}, or an empty object.
+   */
   public JsonObject write(String path, JsonObject body)
       throws VaultException, InterruptedException {
     return write(path, body, Json.of());

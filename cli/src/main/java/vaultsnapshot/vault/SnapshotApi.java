@@ -22,7 +22,6 @@ public record SnapshotApi(VaultSession session) {
         onProgress, archive -> ArchiveVerifier.verify(new CopyingInputStream(archive, out)));
   }
 
-  /** Reads and verifies an archive. */
   @FunctionalInterface
   public interface Reader<T> {
     T read(InputStream archive) throws IOException;

@@ -92,7 +92,8 @@ public record SystemApi(RequestSender sender) {
 
   /**
    * Makes a new node join the cluster of {@code leader}. The node becomes a member when you unseal
-   * it with the cluster's keys. A failure means the same as in {@link #bootstrap}.
+   * it with the cluster's keys. Unless the exception is an {@link UnclearChangeException}, a
+   * failure has changed nothing.
    */
   public void join(URI newNode, URI leader) throws IOException, InterruptedException {
     VaultSettings settings = sender.settings();

@@ -77,7 +77,7 @@ public final class VaultVariables {
     Map<String, String> mergedVariables = new HashMap<>(variables);
     Map<String, String> baoNamesByVaultName = new HashMap<>();
     variables.forEach((bao, value) -> {
-      // Any other variable maps to itself, and so can't meet the condition.
+      // A name without the BAO_ prefix maps to itself, and so can't meet the condition.
       String vault = bao.replaceFirst("^BAO_", "VAULT_");
       if (variables.getOrDefault(vault, "").isBlank() && !value.isBlank()) {
         mergedVariables.put(vault, value);

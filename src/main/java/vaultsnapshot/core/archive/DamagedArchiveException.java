@@ -7,7 +7,7 @@ import vaultsnapshot.core.errors.ExplainedException;
 public final class DamagedArchiveException extends ExplainedException {
   public static final String MESSAGE_PREFIX = "Snapshot is damaged: ";
 
-  /** Truncated snapshots can be the only symptom, because the cluster keeps working. */
+  /** A cluster keeps working without auto-unseal, so truncation can be the only symptom. */
   private static final String SEAL_HINT =
       "Vault cuts snapshots short when its auto-unseal service is unavailable. If you use auto-unseal, check that Vault can use its KMS key, or its transit server and token";
 

@@ -12,7 +12,6 @@ import java.util.zip.Inflater;
  * members, and ignores bytes after the last member.
  */
 final class GzipContent implements AutoCloseable {
-
   private final CompressedBytes compressedBytes;
   private final Inflater inflater = new Inflater(true);
   private final CRC32 crc = new CRC32();

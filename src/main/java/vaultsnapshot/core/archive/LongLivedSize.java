@@ -43,7 +43,7 @@ public record LongLivedSize(long entries, long bytes) {
     return start + text.length();
   }
 
-  /** Returns the position after the next slash, or -1 unless a segment begins at {@code start}. */
+  /** Returns the position after "SEGMENT/", or -1 if there is none or {@code start} is -1. */
   private static int positionAfterSegment(byte[] key, int start, int end) {
     for (int i = start; i >= 0 && i < end; i++) {
       if (key[i] == '/') {

@@ -43,7 +43,7 @@ public record SealFingerprint(
       }
     }
 
-    /** The sums contain the key's ARN in plaintext, never followed by a letter or a digit. */
+    /** The sealed sums have the KMS key's ARN in plaintext, and no letter or digit follows it. */
     void addSealedSums(byte[] sealedSums) {
       kmsKeyArn =
           KMS_KEY_ARN_PATTERN

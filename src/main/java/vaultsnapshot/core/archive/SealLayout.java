@@ -27,7 +27,6 @@ public final class SealLayout {
   private boolean hasRootKey;
   private boolean needsRootKey;
 
-  /** Notes a record's storage key. Keys outside {@code core/} are ignored. */
   public void add(String key) {
     hasCoreRecords |= key.startsWith("core/");
     hasSeveralSeals |= key.startsWith(MULTI_SEAL_PREFIX);
@@ -36,7 +35,7 @@ public final class SealLayout {
     needsRootKey |= PATHS_IMPLYING_ROOT_KEY.contains(key);
   }
 
-  /** Converts only the keys under {@code core/} to strings, because there can be millions. */
+  /** Converts only the keys under {@code core/} to strings: there can be millions of others. */
   void add(EntryHead entry) {
     if (entry.keyStartsWith(CORE_PREFIX)) {
       add(new String(entry.key(), StandardCharsets.UTF_8));

@@ -18,7 +18,8 @@ final class Sha256Sums {
 
   /**
    * Throws if a hash differs, or if meta.json or state.bin isn't listed. Returns a description of
-   * each line that is malformed or names a file that the archive lacks.
+   * each line that is malformed or names a file that the archive lacks. The computed hashes must be
+   * in lower-case hex.
    */
   static List<String> verify(byte[] content, Map<String, String> sha256ByMember)
       throws DamagedArchiveException {

@@ -59,7 +59,7 @@ record ReceiptWriter(RunContext run, RunState state, SnapshotName name) {
     }
   }
 
-  /** Succeeds if S3 has this snapshot's receipt afterwards, because its response can be lost. */
+  /** Ignores a failure if S3 has this snapshot's receipt, because S3's response can be lost. */
   private void put(Receipt receipt, SnapshotCatalog catalog)
       throws IOException, InterruptedException {
     try {

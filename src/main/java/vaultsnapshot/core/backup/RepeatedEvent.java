@@ -42,7 +42,7 @@ record RepeatedEvent(RunContext run, RunState state) {
     return new Lookup(/* receipt= */ Optional.empty(), existing);
   }
 
-  /** Stores the snapshot, unless another run has stored it before or does so meanwhile. */
+  /** Stores the snapshot, unless another run already has ({@code existing}) or does meanwhile. */
   Receipt storeOnce(Optional<BucketObject> existing, VaultClient vault, Task<Receipt> storeSnapshot)
       throws IOException, InterruptedException {
     if (existing.isPresent()) {

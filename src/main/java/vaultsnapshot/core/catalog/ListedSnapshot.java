@@ -12,7 +12,7 @@ import vaultsnapshot.core.s3.BucketObject;
 public record ListedSnapshot(
     SnapshotName name, Instant storedAt, long sizeBytes, String storageClass, boolean hasReceipt) {
 
-  /** An archive storage class, such as Glacier, is only readable while a restored copy exists. */
+  /** An archived snapshot, such as one in Glacier, is readable while a restored copy exists. */
   public boolean isArchived() {
     return BucketObject.ARCHIVE_STORAGE_CLASSES.contains(storageClass);
   }

@@ -187,7 +187,6 @@ public record Receipt(
         dropPercent(previous.content.entries, content.entries));
   }
 
-  /** Returns the percentage by which this snapshot has fewer bytes than the previous snapshot. */
   long sizeDropPercent(long previousBytes) {
     return dropPercent(previousBytes, object.sizeBytes);
   }

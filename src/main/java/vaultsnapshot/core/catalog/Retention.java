@@ -69,7 +69,6 @@ public final class Retention {
       return (name().isManual() ? RetentionTier.MANUAL : RetentionTier.HOURLY).tagValue();
     }
 
-    /** Returns whether {@code tag} is the retention tag that makes S3 delete this snapshot. */
     public boolean isExpiredByTag(Optional<String> tag) {
       return tag.equals(Optional.of(expiryTag()));
     }

@@ -49,7 +49,7 @@ public final class RetentionHistory {
     this.catalog = catalog;
     this.listing = listing;
     this.currentSetting = catalog.bucket().settings().retentionDays();
-    // The listing is newest first, so reverse after sorting, which also reverses equal times.
+    // Reverse after sorting, so that snapshots stored at the same time are oldest first too.
     this.oldestFirst =
         listing.snapshots().stream()
             .sorted(Comparator.comparing(ListedSnapshot::storedAt).reversed())

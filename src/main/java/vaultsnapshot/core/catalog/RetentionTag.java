@@ -19,7 +19,7 @@ public final class RetentionTag {
 
   private RetentionTag() {}
 
-  /** Returns an "until-" value, which names the last whole UTC day before {@code end}. */
+  /** Returns "until-" and the last whole UTC day before {@code end}, or "kept" for no end. */
   public static String valueToKeepUntil(Instant end) {
     return end.equals(Instant.MAX)
         ? KEEP_FOREVER_VALUE

@@ -112,7 +112,7 @@ public final class RetentionTagger {
     return ordered.stream().distinct().toList();
   }
 
-  /** Only a new tag ends a run of unchanged snapshots or failures. A failure counts as both. */
+  /** Stops after too many unchanged snapshots or failures since the last new tag. */
   private void tagExpiredAmong(
       List<RetentionPeriod> periods, SnapshotExpiry expiry, Instant now, long maxUnchanged)
       throws IOException, InterruptedException {

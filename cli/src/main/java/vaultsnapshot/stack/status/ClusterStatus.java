@@ -43,7 +43,7 @@ public record ClusterStatus(
         List.of());
   }
 
-  /** Replaces the version from the last audit, as with one that the function has just reported. */
+  /** Replaces the last audit's version with one that the function has just reported. */
   public ClusterStatus withVersion(StackVersion reportedVersion) {
     return new ClusterStatus(
         cluster,
